@@ -41,7 +41,7 @@ public final class KvServer implements AutoCloseable {
         ListenerOptions options = ListenerServer.withinDescriptors(requested);
         StoreClients clients = new StoreClients(cluster, options, remote);
         // the dispatcher's callbacks never block
-        Cluster direct = cluster.completingOnCallersLoop();
+        Cluster direct = cluster.completingOn(Runnable::run);
         return new KvServer(
                 clients,
                 ListenerServer.start(

@@ -64,12 +64,4 @@ public interface Cluster {
     default Cluster completingOn(Executor executor) {
         return this;
     }
-
-    /// The same cluster for a listener: a future completes on the event loop that has made its
-    /// request, and for any other thread on the reactor (ADR 60). Dependent code must not block.
-    ///
-    /// @hidden
-    default Cluster completingOnCallersLoop() {
-        return completingOn(Runnable::run);
-    }
 }

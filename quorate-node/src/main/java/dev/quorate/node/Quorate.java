@@ -280,19 +280,13 @@ public final class Quorate implements Cluster, AutoCloseable {
 
     @Override
     public Cluster completingOn(Executor executor) {
-        return through(
-                parts.gateway().completingOn(Callbacks.guarded(executor, parts.boundary().code())));
-    }
-
-    /// @hidden
-    @Override
-    public Cluster completingOnCallersLoop() {
-        return through(parts.gateway().completingOnCallersLoop());
-    }
-
-    private Cluster through(RequestGateway other) {
         Shards others =
-                new LocalShards(other, parts.view(), parts.loadMeter(), parts.transactions());
+                new LocalShards(
+                        parts.gateway()
+                                .completingOn(Callbacks.guarded(executor, parts.boundary().code())),
+                        parts.view(),
+                        parts.loadMeter(),
+                        parts.transactions());
         return new Cluster() {
             @Override
             public ClusterView view() {

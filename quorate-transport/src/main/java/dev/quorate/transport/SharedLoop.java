@@ -6,7 +6,6 @@ import io.netty.channel.SingleThreadIoEventLoop;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /// An event loop for sockets that also runs other short tasks, one after each pass over the
 /// sockets.
@@ -14,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// Ordinary tasks ([#execute]) run until there are none or a second has passed: if each one is
 /// followed by the next, the sockets are not read meanwhile.
 public final class SharedLoop extends SingleThreadIoEventLoop {
-    private static final ThreadLocal<@Nullable SharedLoop> CURRENT = new ThreadLocal<>();
-
     private final Queue<Runnable> afterReading = new ConcurrentLinkedQueue<>();
 
     /// For the other packages of this module.
@@ -32,23 +29,6 @@ public final class SharedLoop extends SingleThreadIoEventLoop {
     public void runAfterReading(Runnable task) {
         afterReading.add(task);
         wakeup(inEventLoop());
-    }
-
-    /// The loop that runs the calling thread; null for any other thread.
-    ///
-    /// @hidden
-    public static @Nullable SharedLoop current() {
-        return CURRENT.get();
-    }
-
-    @Override
-    protected void run() {
-        CURRENT.set(this);
-        try {
-            super.run();
-        } finally {
-            CURRENT.remove();
-        }
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.quorate.node.runtime;
 
 import dev.quorate.boundary.UserCode;
-import dev.quorate.transport.SharedLoop;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -12,22 +11,6 @@ public final class Callbacks {
             task -> Thread.ofVirtual().name("quorate-callback").start(task);
 
     private Callbacks() {}
-
-    /// Runs tasks on the event loop of the calling thread. If it has none, or that has ended, they
-    /// run at once.
-    static Executor ofCallersLoop() {
-        Executor loop = SharedLoop.current();
-        if (loop == null) {
-            return Runnable::run;
-        }
-        return task -> {
-            try {
-                loop.execute(task);
-            } catch (RejectedExecutionException _) {
-                task.run();
-            }
-        };
-    }
 
     /// Runs tasks on an application's executor, or on a virtual thread if that throws: a request
     /// must be answered even if its caller has shut down the executor.

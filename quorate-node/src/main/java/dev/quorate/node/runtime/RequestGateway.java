@@ -33,8 +33,7 @@ public final class RequestGateway {
     private final RequestQueue reactor;
     private final AtomicLong lastRequestId;
     private final Supplier<String> closed;
-    // asked on the thread that makes a request
-    private final Supplier<Executor> callbacks;
+    private final Executor callbacks;
     private final NodeBoundary boundary;
     private final boolean awaitsResults;
 
@@ -52,7 +51,7 @@ public final class RequestGateway {
                 reactor,
                 new AtomicLong(lastRequestId),
                 closed,
-                () -> Runnable::run,
+                Runnable::run,
                 boundary,
                 /* awaitsResults= */ false);
     }
@@ -61,7 +60,7 @@ public final class RequestGateway {
             RequestQueue reactor,
             AtomicLong lastRequestId,
             Supplier<String> closed,
-            Supplier<Executor> callbacks,
+            Executor callbacks,
             NodeBoundary boundary,
             boolean awaitsResults) {
         this.boundary = boundary;
@@ -76,13 +75,7 @@ public final class RequestGateway {
     /// on the reactor thread, which must never block.
     public RequestGateway completingOn(Executor executor) {
         return new RequestGateway(
-                reactor, lastRequestId, closed, () -> executor, boundary, awaitsResults);
-    }
-
-    /// The same gateway for [dev.quorate.node.Cluster#completingOnCallersLoop].
-    public RequestGateway completingOnCallersLoop() {
-        return new RequestGateway(
-                reactor, lastRequestId, closed, Callbacks::ofCallersLoop, boundary, awaitsResults);
+                reactor, lastRequestId, closed, executor, boundary, awaitsResults);
     }
 
     /// The same gateway for [dev.quorate.node.Shards#awaitingResults].
@@ -205,7 +198,7 @@ public final class RequestGateway {
         }
         CompletableFuture<Outcome> reply = new CompletableFuture<>();
         if (!reactor.offer(
-                new ClientRequest(id, input, reply, callbacks.get(), scheduler().nanos(), times))) {
+                new ClientRequest(id, input, reply, callbacks, scheduler().nanos(), times))) {
             return refuse(Code.OVERLOADED, Retry.LATER, "this node's request queue is full");
         }
         var _ =

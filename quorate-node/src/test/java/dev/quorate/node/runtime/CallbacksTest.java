@@ -9,15 +9,12 @@ import dev.quorate.node.Quorate;
 import dev.quorate.node.Registers;
 import dev.quorate.node.Shards;
 import dev.quorate.node.Trio;
-import dev.quorate.transport.link.EventLoops;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,29 +52,6 @@ class CallbacksTest {
             // a request is answered even if the executor is gone
             mine.shutdown();
             assertThat(shards.write(KEY, WRITE).join()).asString().isEqualTo("1");
-        }
-    }
-
-    @Test
-    void aRequestOfAnEventLoopCompletesThereUnlessTheLoopHasEnded() throws Exception {
-        EventLoops loops = EventLoops.start(1, task -> new Thread(task, "my loop"));
-        try (Quorate node = Quorate.startSingle(directory, group -> new Registers())) {
-            Shards shards = node.completingOnCallersLoop().shards();
-            CompletableFuture<String> thread =
-                    CompletableFuture.completedFuture(shards)
-                            .thenComposeAsync(
-                                    _ ->
-                                            shards.write(KEY, WRITE)
-                                                    .thenApply(
-                                                            _ -> Thread.currentThread().getName()),
-                                    loops);
-            assertThat(thread.join()).isEqualTo("my loop");
-            assertThat(shards.write(KEY, WRITE).join()).asString().isEqualTo("1");
-
-            Executor ofLoop = loops.submit(Callbacks::ofCallersLoop).get();
-            loops.shutdownGracefully(0, 1, TimeUnit.MINUTES).get();
-            assertThat(CompletableFuture.supplyAsync(Thread::currentThread, ofLoop).join())
-                    .isSameAs(Thread.currentThread());
         }
     }
 

@@ -225,6 +225,10 @@ final class Mutants {
         // most tests of rows and of the listener use the commands of Redis
         boolean isBelowStore = module.equals("quorate-rows") || module.equals("quorate-listener");
         classPath.append(isBelowStore ? ":../" + module + "/target/test-classes" : "");
+        // the timers in rows are tested with entities
+        if (module.equals("quorate-rows")) {
+            classPath.append(":../quorate-entities/target/test-classes");
+        }
         for (String own : System.getProperty("java.class.path").split(":")) {
             classPath.append(':').append(Path.of(own).toAbsolutePath());
         }

@@ -538,6 +538,11 @@ public final class Simulation {
         return inspector.committed(group);
     }
 
+    /// Index of the last entry that a node's replica has dropped from its log; 0 if it is down.
+    public long compacted(GroupId group, NodeId id) {
+        return node(id).status(group).map(status -> status.compacted().index()).orElse(0L);
+    }
+
     /// Number of requests that were answered with a result.
     public long answered() {
         return requests.applied();

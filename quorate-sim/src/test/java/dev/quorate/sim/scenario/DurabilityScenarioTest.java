@@ -5,6 +5,7 @@ import static dev.quorate.sim.scenario.ScenarioSetup.SECOND;
 import static dev.quorate.sim.scenario.ScenarioSetup.busy;
 import static dev.quorate.sim.scenario.ScenarioSetup.founded;
 import static dev.quorate.sim.scenario.ScenarioSetup.leader;
+import static dev.quorate.sim.scenario.ScenarioSetup.leaveBehind;
 import static dev.quorate.sim.scenario.ScenarioSetup.nextLeader;
 import static dev.quorate.sim.scenario.ScenarioSetup.others;
 import static dev.quorate.sim.scenario.ScenarioSetup.progress;
@@ -89,8 +90,7 @@ class DurabilityScenarioTest {
                         .run(SECOND);
         for (int round = 0; round < 4; round++) {
             NodeId behind = others(3, leader(sim)).get(round % 2);
-            sim.partition(behind);
-            progress(sim, 60);
+            leaveBehind(sim, behind);
             sim.heal();
             // fetching takes up to 300 ms, and each step of the installation some milliseconds
             sim.run(Duration.ofMillis(30 + seed * 20 + round * 40L));
@@ -112,8 +112,7 @@ class DurabilityScenarioTest {
                         .startClients()
                         .run(SECOND);
         NodeId behind = others(3, leader(sim)).getFirst();
-        sim.partition(behind);
-        progress(sim, 60);
+        leaveBehind(sim, behind);
         long before = sim.snapshotsInstalled();
 
         // when every snapshot is damaged for a while

@@ -63,6 +63,20 @@ final class ScenarioSetup {
         sim.runUntil("progress", () -> sim.committed(G1) >= goal, Duration.ofSeconds(20));
     }
 
+    /// Cuts one of three nodes off, until it can catch up only by a snapshot. That takes more than
+    /// further entries: a log is compacted only after its state machine was flushed.
+    static void leaveBehind(Simulation sim, NodeId behind) {
+        sim.partition(behind);
+        progress(sim, 60);
+        long missed = sim.committed(G1);
+        sim.runUntil(
+                "compacted logs",
+                () ->
+                        others(3, behind).stream()
+                                .allMatch(node -> sim.compacted(G1, node) >= missed),
+                Duration.ofSeconds(20));
+    }
+
     static List<NodeId> others(int nodes, NodeId than) {
         List<NodeId> others = new ArrayList<>();
         for (int id = 1; id <= nodes; id++) {

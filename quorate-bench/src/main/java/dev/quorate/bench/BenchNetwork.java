@@ -3,6 +3,7 @@ package dev.quorate.bench;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.app.cluster.CommandFailure;
+import java.io.Closeable;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -113,6 +114,11 @@ record BenchNetwork(int mtuBytes, Duration roundTrip) {
             hosts.add(host(number));
         }
         return hosts;
+    }
+
+    /// Removes the delay, if there is one, until the result is closed.
+    static Closeable withoutDelay() {
+        return HOLDERS.isEmpty() ? () -> {} : DelayLine.bypass();
     }
 
     private BenchHost host(int number) throws IOException {

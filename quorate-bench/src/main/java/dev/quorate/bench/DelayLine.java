@@ -7,6 +7,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import dev.quorate.app.cluster.CommandFailure;
+import java.io.Closeable;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -48,6 +49,8 @@ final class DelayLine {
     private static final MethodHandle WRITE =
             find("write", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
 
+    private static volatile boolean isBypassed;
+
     private final int descriptor;
     private final int mtuBytes;
     private final long delayNanos;
@@ -73,6 +76,13 @@ final class DelayLine {
         DelayLine line = new DelayLine(open(device), mtuBytes, delay);
         Thread.ofPlatform().daemon().name("delay-in").start(line::receive);
         Thread.ofPlatform().daemon().name("delay-out").start(line::send);
+    }
+
+    /// Lets packets pass at once until the result is closed. Without that, a warm-up has so few
+    /// requests that the JIT compilers still work during the measurement.
+    static Closeable bypass() {
+        isBypassed = true;
+        return () -> isBypassed = false;
     }
 
     private static int open(String device) {
@@ -105,7 +115,7 @@ final class DelayLine {
                     byte[] content = buffer.asSlice(0, length).toArray(JAVA_BYTE);
                     packets.put(
                             new Packet(
-                                    System.nanoTime() + delayNanos,
+                                    System.nanoTime() + (isBypassed ? 0 : delayNanos),
                                     MemorySegment.ofArray(content)));
                 }
             }

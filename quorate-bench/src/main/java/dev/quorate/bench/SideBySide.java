@@ -109,7 +109,11 @@ final class SideBySide {
         }
         for (Started system : systems) {
             fill(system);
-            warmUp(system, trials.stream().filter(trial -> trial.system().equals(system)).toList());
+            try (Closeable _ = BenchNetwork.withoutDelay()) {
+                warmUp(
+                        system,
+                        trials.stream().filter(trial -> trial.system().equals(system)).toList());
+            }
         }
         out.accept(ResultTable.roundHeader());
         for (Trial trial : Comparison.alternating(trials, plan.rounds())) {

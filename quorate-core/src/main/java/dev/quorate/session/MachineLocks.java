@@ -191,7 +191,7 @@ public final class MachineLocks {
     }
 
     /// The slot of a query that is held back, if it has only one, and keys in it were locked after
-    /// the query had arrived. Such grants may overlap for ever.
+    /// the query had arrived. Overlapping grants could starve it.
     public OptionalInt crowdedSlotOf(Bytes query, long foundIndex) {
         LockSet read = locksOf(query);
         return read.slots().size() == 1

@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /// The slots and keys that transactions hold in one group. A [TransactionStep] names only whole
-/// slots; grants on keys begin and end with their kept rows, each by itself (rule L5). Not
-/// thread-safe.
+/// slots; each grant on keys begins and ends with its own kept row (rule L5). Not thread-safe.
 public final class HeldLocks {
     private final LockedSlots slots;
     // by the names of their rows, oldest first

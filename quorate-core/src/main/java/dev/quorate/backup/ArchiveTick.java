@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// changes. It changes no row. Needs cluster version 4.
 ///
 /// @param archivedMicros the changes up to this log time are on disk, and may be dropped
-/// @param bytesMax memory of all recordings of a node; 0 ends the recording
+/// @param bytesMax size of all recordings of a node, which may set a lower limit; 0 ends the
+///   recording
 public record ArchiveTick(long archivedMicros, long bytesMax) {
     /// Ends the recording.
     public static final ArchiveTick END = new ArchiveTick(0, 0);

@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 
 /// The settings of group 0 that describe the cluster's backups and its archive of changes.
 public final class ArchiveSettings {
-    /// The directory, and in a second line the archive's id; empty while there is no archive.
+    /// In lines: the directory or bucket, the key file if there is one, and the archive's id. Empty
+    /// while there is no archive.
     public static final String ARCHIVE = "cluster.archive";
 
     /// The groups that are being merged, and whose changes are all archived; separated by commas.
@@ -16,11 +17,18 @@ public final class ArchiveSettings {
     /// Changes with each recovery, which may have lost archived writes.
     public static final String RECOVERED = "cluster.archive.recovered";
 
-    /// The schedule of backups, in lines: directory, interval, when it was set, how many to keep.
+    /// The schedule of backups, in lines: directory, interval, when it was set, how many to keep,
+    /// and the key file if there is one.
     public static final String SCHEDULE = "cluster.backup.schedule";
 
     /// When the last good backup was complete, whichever node wrote it.
     public static final String LAST_BACKUP = "cluster.backup.last";
+
+    /// The ranges of time within the retention that cannot be restored, in lines.
+    public static final String HOLES = "cluster.archive.holes";
+
+    /// The last backup that was read back without damage, and the last attempt at that.
+    public static final String VERIFICATION = "cluster.backup.verification";
 
     private ArchiveSettings() {}
 

@@ -11,11 +11,24 @@ import dev.quorate.types.NodeId;
 /// @param replica the node to which the query is sent
 /// @param afterMicros earlier changes, and those of this time, are left out
 /// @param recording that of the last page from this node; for another one, `from` is ignored
-/// @param from number of the first row
+/// @param from position in the recording, from an earlier page
 /// @param bytesMax approximate size of the reply
+/// @param acceptsPart whether the page's closed time is about its own rows, so that a reader with a
+///   backlog can stop after any page. Needs cluster version 5
 public record RecordedQuery(
-        NodeId replica, long afterMicros, long recording, long from, int bytesMax)
+        NodeId replica,
+        long afterMicros,
+        long recording,
+        long from,
+        int bytesMax,
+        boolean acceptsPart)
         implements GroupQuery {
+
+    /// A query of a reader that reads all pages.
+    public RecordedQuery(
+            NodeId replica, long afterMicros, long recording, long from, int bytesMax) {
+        this(replica, afterMicros, recording, from, bytesMax, /* acceptsPart= */ false);
+    }
 
     /// Recorded changes.
     ///
@@ -23,11 +36,12 @@ public record RecordedQuery(
     /// @param completeAfterMicros it has all changes after this time; [Long#MAX_VALUE] for no time
     /// @param isFromFirstMove whether it lacks no change since the group has first received a
     ///   vShard
-    /// @param next number of the row after the last one here
-    /// @param end number of the next row that will be written
+    /// @param next position after the last row here
+    /// @param end position of the next row that will be written
     /// @param rows see `RowChange.list`
     /// @param appliedMicros log time of the last applied entry
-    /// @param closedMicros rows from `end` on have a later time (rule R33)
+    /// @param closedMicros rows from `end` on have a later time (rule R33); from `next` on, if the
+    ///   query accepts a part
     public record Page(
             long recording,
             long completeAfterMicros,
@@ -66,10 +80,17 @@ public record RecordedQuery(
     }
 
     BytesWriter writeTo(BytesWriter out) {
-        return out.i64(replica.value()).i64(afterMicros).i64(recording).i64(from).i32(bytesMax);
+        out.i64(replica.value()).i64(afterMicros).i64(recording).i64(from).i32(bytesMax);
+        return acceptsPart ? out.u8(1) : out;
     }
 
     static RecordedQuery read(BytesReader in) {
-        return new RecordedQuery(new NodeId(in.i64()), in.i64(), in.i64(), in.i64(), in.i32());
+        return new RecordedQuery(
+                new NodeId(in.i64()),
+                in.i64(),
+                in.i64(),
+                in.i64(),
+                in.i32(),
+                in.hasMore() && in.below(2) == 1);
     }
 }

@@ -104,7 +104,9 @@ public enum ClusterFeature {
     /// Messages and rows of entities.
     ENTITIES(ClusterVersion.V5),
     /// Sessions and claims of clients, and timed locks.
-    CLIENT_SESSIONS(ClusterVersion.V5);
+    CLIENT_SESSIONS(ClusterVersion.V5),
+    /// An archive of immutable segments, buckets and encryption for backups, and the change feed.
+    ARCHIVE_SEGMENTS(ClusterVersion.V5);
 
     private final int since;
 

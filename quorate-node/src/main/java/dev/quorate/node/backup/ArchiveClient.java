@@ -62,6 +62,11 @@ public final class ArchiveClient {
         var _ = tick(ReplicaFollower.dataGroups(state.view()), ArchiveTick.END);
     }
 
+    /// Keeps the replicas recording, and lets them drop nothing.
+    public void keepRecordings(long bytesMax) {
+        var _ = tick(ReplicaFollower.dataGroups(state.view()), new ArchiveTick(0, bytesMax));
+    }
+
     /// Asks one replica of each of some groups.
     ///
     /// @param self this node, whose replicas first catch up with their leaders

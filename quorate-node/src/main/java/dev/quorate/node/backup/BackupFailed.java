@@ -1,7 +1,7 @@
 package dev.quorate.node.backup;
 
 /// A backup cannot be taken, read or restored; the message names cause and remedy.
-public final class BackupFailed extends RuntimeException {
+public class BackupFailed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /// Creates the failure.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// The archive's position in the recording of one replica of a group, and the changes that it has
 /// read there and not passed on. Pure.
 final class GroupCursor {
-    private static final int PAGE_BYTES = 1 << 20;
+    static final int PAGE_BYTES = 1 << 20;
 
     /// Memory of a change beside its bytes.
     private static final int CHANGE_BYTES = 128;
@@ -32,6 +32,7 @@ final class GroupCursor {
     }
 
     private final boolean isFounding;
+    private boolean hasBacklog;
     private List<RowChange> held = new ArrayList<>();
     private long heldBytes;
     private @Nullable NodeId replica;
@@ -57,9 +58,15 @@ final class GroupCursor {
                 .toList();
     }
 
-    RecordedQuery query(NodeId node, long afterMicros) {
+    /// @param partBytes size of a page after which reading may stop; 0 if it may not
+    RecordedQuery query(NodeId node, long afterMicros, int partBytes) {
         return new RecordedQuery(
-                node, afterMicros, node.equals(replica) ? recording : 0, next, PAGE_BYTES);
+                node,
+                afterMicros,
+                node.equals(replica) ? recording : 0,
+                next,
+                partBytes == 0 ? PAGE_BYTES : partBytes,
+                partBytes > 0);
     }
 
     /// Takes the reply to a query.
@@ -91,7 +98,12 @@ final class GroupCursor {
             goalRow = page.end();
             goalMicros = page.closedMicros();
         }
-        if (next < goalRow) {
+        if (query.acceptsPart()) {
+            goalMicros = page.closedMicros();
+            closedMicros = Math.max(closedMicros, goalMicros);
+        }
+        hasBacklog = next < goalRow;
+        if (hasBacklog) {
             return Verdict.MORE;
         }
         closedMicros = Math.max(closedMicros, goalMicros);
@@ -102,6 +114,11 @@ final class GroupCursor {
     /// All changes up to this log time were read.
     long closedMicros() {
         return closedMicros;
+    }
+
+    /// Whether the replica had more than the last page.
+    boolean hasBacklog() {
+        return hasBacklog;
     }
 
     long heldBytes() {

@@ -46,9 +46,18 @@ public final class ReplicaFollower implements ChangeSource {
 
     /// Limits of a follower.
     ///
-    /// @param bytesMax memory for the recordings of a node; twice as much is for what is held here
+    /// @param bytesMax half of the memory for the changes that are held here
     /// @param replicaWait how long to wait for a replica that has the changes which the others lack
-    public record Bounds(long bytesMax, Duration replicaWait) {}
+    /// @param recordedBytesMax size of the recordings of a node
+    /// @param roundBytes how much a round reads of a backlog, if that lets it advance; 0 for all,
+    ///   as before cluster version 5
+    public record Bounds(
+            long bytesMax, Duration replicaWait, long recordedBytesMax, long roundBytes) {
+        /// For rounds that read all that the replicas have recorded.
+        public Bounds(long bytesMax, Duration replicaWait) {
+            this(bytesMax, replicaWait, bytesMax, 0);
+        }
+    }
 
     /// Creates a follower.
     ///
@@ -73,13 +82,20 @@ public final class ReplicaFollower implements ChangeSource {
 
     @Override
     public Round round() {
+        return round(untilMicros);
+    }
+
+    /// Like [#round()], for a caller that has not stored all earlier rounds.
+    ///
+    /// @param archivedMicros the replicas may drop their changes up to this time
+    public Round round(long archivedMicros) {
         long nowMicros = state.nowMicros();
         MetadataView before = state.view();
         follow(before);
         Map<GroupId, Long> ticked =
                 groups.tick(
                         List.copyOf(cursors.keySet()),
-                        new ArchiveTick(untilMicros, bounds.bytesMax()));
+                        new ArchiveTick(archivedMicros, bounds.recordedBytesMax()));
         if (untilMicros == 0) {
             begin(ticked);
         }
@@ -109,11 +125,34 @@ public final class ReplicaFollower implements ChangeSource {
                 changes, untilMicros, /* isLast= */ false, mayPrecedeBackup, drained(view));
     }
 
+    /// Whether the last round has left changes unread, so that the next one need not wait.
+    public boolean hasBacklog() {
+        return cursors.values().stream().anyMatch(GroupCursor::hasBacklog);
+    }
+
+    private int partBytes() {
+        return bounds.roundBytes() == 0 ? 0 : Math.clamp(shareBytes(), 1, GroupCursor.PAGE_BYTES);
+    }
+
+    private long shareBytes() {
+        return bounds.roundBytes() / Math.max(1, cursors.size());
+    }
+
+    /// Whether a group's further changes can wait: enough of them are held, and it lets the round
+    /// advance.
+    private boolean hasEnough(GroupId group) {
+        GroupCursor cursor = cursorOf(group);
+        return bounds.roundBytes() > 0
+                && cursor.heldBytes() > shareBytes()
+                && cursor.closedMicros() > untilMicros;
+    }
+
     /// Chooses a time after which some replica of each group has all changes.
     private void begin(Map<GroupId, Long> ticked) {
         long firstMicros = 0;
         Map<GroupId, RecordedQuery> queries = new TreeMap<>();
-        cursors.forEach((group, cursor) -> queries.put(group, cursor.query(self, Long.MAX_VALUE)));
+        cursors.forEach((group, cursor) ->
+                queries.put(group, cursor.query(self, Long.MAX_VALUE, partBytes())));
         Map<GroupId, RecordedQuery.Page> pages = groups.recorded(queries, self);
         for (GroupId group : cursors.keySet()) {
             long afterMicros =
@@ -182,10 +221,13 @@ public final class ReplicaFollower implements ChangeSource {
             open.put(group, new ArrayDeque<>(cursor.order(replicas, self)));
         });
         Set<GroupId> lacking = new TreeSet<>();
+        open.keySet().removeIf(this::hasEnough);
         while (!open.isEmpty()) {
             Map<GroupId, RecordedQuery> queries = new TreeMap<>();
             open.forEach((group, replicas) ->
-                    queries.put(group, cursorOf(group).query(replicas.getFirst(), untilMicros)));
+                    queries.put(
+                            group,
+                            cursorOf(group).query(replicas.getFirst(), untilMicros, partBytes())));
             Map<GroupId, RecordedQuery.Page> pages = groups.recorded(queries, self);
             queries.forEach((group, query) -> {
                 RecordedQuery.Page page = pages.get(group);
@@ -195,12 +237,13 @@ public final class ReplicaFollower implements ChangeSource {
                                 : cursorOf(group).take(query, page, ticks.getOrDefault(group, 0L));
                 ArrayDeque<NodeId> replicas = Objects.requireNonNull(open.get(group));
                 switch (verdict) {
-                    case COMPLETE -> {
-                        replicas.clear();
-                        lacking.remove(group);
-                        lackingSince.remove(group);
+                    case COMPLETE, MORE -> {
+                        if (verdict == GroupCursor.Verdict.COMPLETE || hasEnough(group)) {
+                            replicas.clear();
+                            lacking.remove(group);
+                            lackingSince.remove(group);
+                        }
                     }
-                    case MORE -> {}
                     case BEHIND -> replicas.remove();
                     case INCOMPLETE -> {
                         replicas.remove();
@@ -228,8 +271,7 @@ public final class ReplicaFollower implements ChangeSource {
             throw new ChangesMissed(
                     "no replica of "
                             + group
-                            + " has all changes any more: they have all restarted, or lacked"
-                            + " memory");
+                            + " has all changes any more: they were replaced, or lacked room");
         }
     }
 

@@ -33,6 +33,11 @@ public interface Engine extends RowSource, AutoCloseable {
         return List.of();
     }
 
+    /// Free space on the engine's disk; empty if it has none, or that is not known.
+    default OptionalLong freeBytes() {
+        return OptionalLong.empty();
+    }
+
     /// See [dev.quorate.api.ReserveUser#reclaimSpace].
     default void reclaimSpace(long freeBytes) {}
 

@@ -66,7 +66,7 @@ public final class EngineReference implements AutoCloseable {
         return buffer;
     }
 
-    /// Memory for the changes that all users record for archives.
+    /// Size of the changes that all users record for archives.
     public AtomicLong recordedBytes() {
         return recordedBytes;
     }

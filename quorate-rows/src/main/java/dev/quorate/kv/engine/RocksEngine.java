@@ -390,6 +390,11 @@ public final class RocksEngine implements Engine {
     }
 
     @Override
+    public OptionalLong freeBytes() {
+        return OptionalLong.of(directory.toFile().getUsableSpace());
+    }
+
+    @Override
     public void reclaimSpace(long freeBytes) {
         reclaimer.reclaim(freeBytes);
         blobs.diskFull(freeBytes);

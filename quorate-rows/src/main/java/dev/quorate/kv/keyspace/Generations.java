@@ -43,7 +43,7 @@ public final class Generations {
         long[] found = {-1};
         engine.scan(
                 new Rows(group, generation).first(),
-                Rows.end(group),
+                Rows.recording(group),
                 (row, _) -> {
                     found[0] = Rows.generationOf(row);
                     return false;
@@ -63,12 +63,12 @@ public final class Generations {
                                 .array()));
     }
 
-    /// Removes all rows that are not part of the current state. Needs no flush: rows that reappear
-    /// after a crash are removed again.
+    /// Removes all generations but the current one. Needs no flush: rows that reappear after a
+    /// crash are removed again.
     public void dropOthers() {
         Rows current = current();
         removeIfAny(Rows.generations(group), current.first());
-        removeIfAny(current.end(), Rows.end(group));
+        removeIfAny(current.end(), Rows.recording(group));
     }
 
     private void removeIfAny(Bytes from, Bytes to) {

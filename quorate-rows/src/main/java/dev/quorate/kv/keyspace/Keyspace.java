@@ -69,6 +69,9 @@ public final class Keyspace {
     /// Whether the last write was in the middle of an entry.
     private boolean isPartlyWritten;
 
+    /// Whether the engine takes the writes only together with the next [#writeWith].
+    private boolean isHeld;
+
     /// Opens the keys in one generation of a group's rows.
     ///
     /// @param changes receives every change of a key
@@ -575,7 +578,7 @@ public final class Keyspace {
         entities.writeSizes(pending);
         pending.after(lastWrite);
         isPartlyWritten = entryMicros != 0;
-        pending.partial(isPartlyWritten);
+        pending.partial(isPartlyWritten || isHeld);
         writtenBytes += pending.bytes();
         work.written();
         lastWrite = engine.write(pending);
@@ -589,8 +592,25 @@ public final class Keyspace {
         expiries.written();
     }
 
+    /// Makes the following writes durable only together with the next [#writeWith].
+    public void holdWrites() {
+        isHeld = true;
+    }
+
+    /// Writes all changes atomically with those since [#holdWrites], and with rows that are no part
+    /// of the state. Must be called between entries.
+    public void writeWith(WriteSet others) {
+        others.rows()
+                .forEach((row, value) ->
+                        value.ifPresentOrElse(
+                                content -> pending.put(row, content), () -> pending.remove(row)));
+        isHeld = false;
+        write();
+    }
+
     /// Discards all unwritten changes.
     public void undo() {
+        isHeld = false;
         work.written();
         pending = new WriteSet();
         changed.clear();

@@ -28,6 +28,7 @@ import java.util.List;
 ///                                                          whose elements remain: (empty)
 /// group:8  1  generation:8  6  vshard:2  type 0 key        entity:     see EntityHead
 /// group:8  1  generation:8  7  slot:2  time:8  type 0 key  timer:      (empty)
+/// group:8  2  name                                         recording:  see StoredRecording
 /// ```
 ///
 /// The group comes first, so that a command in the wrong group's log cannot change rows of another
@@ -38,6 +39,7 @@ import java.util.List;
 public final class Rows {
     private static final byte HEAD = 0;
     private static final byte GENERATIONS = 1;
+    private static final byte RECORDING = 2;
 
     private static final byte STATUS = 0;
     private static final byte DATA = ExportRequest.KEY_ROW;
@@ -78,13 +80,19 @@ public final class Rows {
         return finish(ByteBuffer.allocate(Long.BYTES + 1).putLong(group.value()).put(GENERATIONS));
     }
 
+    /// Start of the changes that a replica keeps for the archive, and end of its generations. They
+    /// are no part of the replicated state.
+    public static Bytes recording(GroupId group) {
+        return finish(ByteBuffer.allocate(Long.BYTES + 1).putLong(group.value()).put(RECORDING));
+    }
+
     /// Start of a group's rows.
     static Bytes first(GroupId group) {
         return first(group.value());
     }
 
     /// End of a group's rows.
-    static Bytes end(GroupId group) {
+    public static Bytes end(GroupId group) {
         return first(group.value() + 1);
     }
 

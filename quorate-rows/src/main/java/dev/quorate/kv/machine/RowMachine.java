@@ -19,6 +19,7 @@ import dev.quorate.kv.keyspace.Work;
 import dev.quorate.kv.transfer.ChangeRecording;
 import dev.quorate.kv.transfer.KeyCopy;
 import dev.quorate.kv.transfer.KeyExport;
+import dev.quorate.kv.transfer.Recordings;
 import dev.quorate.kv.transfer.RowQuery;
 import dev.quorate.kv.transfer.RowReplies;
 import dev.quorate.kv.transfer.RowWrites;
@@ -67,6 +68,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
     private final @Nullable StateFile file;
     private final KeyChanges changes;
     private final KeyExport export;
+    private final Recordings recordings;
     private final List<Function<Keyspace, RowProgram>> factories;
     private volatile Keyspace keys;
     private List<RowProgram> programs;
@@ -114,7 +116,8 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         group = setup.group();
         Disk files = setup.files();
         this.generations = new Generations(engine, group);
-        this.export = new KeyExport(engineReference, engine);
+        this.recordings = new Recordings(engineReference, engine, group);
+        this.export = new KeyExport(engineReference, engine, recordings);
         if (engine.persistent()) {
             file = null;
             generations.dropOthers();
@@ -128,7 +131,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
             }
         }
         keys = new Keyspace(engine, generations.current(), changes);
-        export.ownership().load(keys);
+        recordings.open(keys);
         programs = programsOn(keys, factories);
         durableApplied = keys.status().index();
         changes.begin(durableApplied);
@@ -169,28 +172,22 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         long bytes = 0;
         try {
             for (Command command : commands.subList(done, commands.size())) {
+                if (recordings.isArchived()) {
+                    keys.holdWrites();
+                }
                 results.add(apply(command));
-                ArchiveTick tick = ArchiveTick.in(command.command());
-                boolean isRecorded =
-                        tick != null || isArrivalArchived || export.recording() != null;
-                if (keys.work().isWriteDue() || keys.isPartlyWritten() || isRecorded) {
-                    keys.write();
-                    changes.written(keys.status().index());
-                }
-                if (isRecorded) {
-                    record(tick);
-                }
+                write(ArchiveTick.in(command.command()));
                 bytes += results.getLast().length();
                 if (bytes >= resultBytesMax) {
                     break;
                 }
             }
             if (done < commands.size()) {
-                keys.write();
+                recordings.write(keys);
             }
             changes.written(keys.status().index());
             // no part of the state; queries may never come again
-            export.endIfIdle(keys, keys.status().stampMicros());
+            endIfIdle(keys.status().stampMicros());
         } catch (StorageFull none) {
             keys.undo();
             changes.written(keys.status().index());
@@ -201,18 +198,29 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         return results;
     }
 
-    /// Begins, trims or ends the recording after an entry that is written.
-    private void record(@Nullable ArchiveTick tick) {
-        if (tick != null) {
-            export.tick(tick, keys);
-        } else if (isArrivalArchived) {
-            export.recordArrival(keys);
+    /// Writes an applied entry if that is due, and begins, trims or ends the recording.
+    private void write(@Nullable ArchiveTick tick) {
+        boolean isArrival = isArrivalArchived;
+        boolean isRecorded = tick != null || isArrival || recordings.changes() != null;
+        if (isRecorded) {
+            keys.holdWrites();
         }
-        isArrivalArchived = false;
-        ChangeRecording recording = export.recording();
-        if (recording != null) {
-            recording.applied(keys);
+        if (keys.work().isWriteDue() || keys.isPartlyWritten() || isRecorded) {
+            keys.write();
+            changes.written(keys.status().index());
         }
+        if (isRecorded) {
+            isArrivalArchived = false;
+            recordings.applied(tick, isArrival, keys);
+            if (recordings.isWriteDue() || !recordings.isArchived()) {
+                recordings.write(keys);
+            }
+        }
+    }
+
+    private void endIfIdle(long nowMicros) {
+        export.endIfIdle(nowMicros);
+        recordings.endIfIdle(keys, nowMicros);
     }
 
     private Bytes apply(Command command) {
@@ -230,7 +238,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         }
         changes.next(command.index(), command.stampMicros());
         TransactionStep step = stepOf(command.command());
-        ChangeRecording recording = export.recording();
+        ChangeRecording recording = recordings.changes();
         if (recording != null) {
             recording.next(command, keys.locks());
         }
@@ -259,7 +267,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         Bytes name = command.rememberAs();
         if (name != null) {
             keys.kept().remember(name, result);
-            export.ownership().kept(name);
+            recordings.ownership().kept(name);
         }
         keys.replaced(command.forget(), name);
         if (command.command().isEmpty()
@@ -326,7 +334,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
     public Bytes query(Bytes query, QueryContext context) {
         // after a restart the node's log time may be behind the rows, and expired keys must not
         // reappear
-        export.endIfIdle(keys, context.nowMicros());
+        endIfIdle(context.nowMicros());
         long logMicros = Math.max(context.appliedMicros(), keys.status().stampMicros());
         try {
             if (ExportRequest.isOne(query)) {
@@ -339,7 +347,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
             }
             if (GroupQuery.decode(query) instanceof RecordedQuery recorded) {
                 engine.requireKept(keys.lastWrite());
-                return export.answer(recorded, keys).encode();
+                return recordings.read(recorded, keys).encode();
             }
             RowQuery rows = RowQuery.of(query);
             if (rows != null) {
@@ -425,7 +433,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
     @Override
     public Copy copy(VShardId vshard) {
         return new KeyCopy(
-                vshard, engine, generations.current(), keys, changes, export::isArchived);
+                vshard, engine, generations.current(), keys, changes, recordings::isArchived);
     }
 
     @Override
@@ -498,9 +506,9 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
     @Override
     public void restore(long index, SnapshotReader in) {
         load(in, index);
-        export.endRecording(keys);
+        recordings.end(keys);
         keys = new Keyspace(engine, generations.current(), changes);
-        export.ownership().load(keys);
+        recordings.open(keys);
         programs = programsOn(keys, factories);
         if (file != null) {
             save(file);
@@ -546,6 +554,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         if (file != null) {
             file.delete();
         }
+        recordings.release(keys);
         generations.removeAll();
         durableApplied = 0;
         preparedIndex = 0;
@@ -599,7 +608,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
 
     @Override
     public void close() {
-        export.endRecording(keys);
+        recordings.release(keys);
         export.close();
         engineReference.close();
     }

@@ -9,7 +9,6 @@ import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RowObserver;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.read.ExportRequest;
-import dev.quorate.read.RecordedQuery;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.transaction.LockRows;
 import dev.quorate.types.Bytes;
@@ -29,8 +28,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The rows that a group has written lately, for an archive, until it has stored them. One lane
-/// owns it.
+/// Gives the rows that a group writes their log times, and keeps them in memory: for a
+/// [LogRecording], or before cluster version 4 until the archive has read them. One lane owns it.
 ///
 /// A vShard is recorded only by the group that owns it: its removal after a hand-over and its
 /// arrival change no key.
@@ -73,97 +72,30 @@ public final class ChangeRecording implements RowObserver {
     /// Log time from which on changes are missing, because there was no room.
     private long missedMicros = Long.MAX_VALUE;
 
-    // For a recording that the log has begun: its first time, the time after which it lacks no
-    // change, and whether the group had received no vShard before.
-    private long begunMicros;
-    private long completeAfterMicros = Long.MAX_VALUE;
-    private boolean isFromFirstMove;
-
-    /// Creates a recording that every replica keeps. When its memory is full, it drops its oldest
-    /// rows.
-    ///
-    /// @param mayHaveOwned see [OwnershipHistory]
-    static ChangeRecording ofLog(
-            long bytesMax, AtomicLong total, Keyspace keys, boolean mayHaveOwned) {
-        ChangeRecording recording =
-                new ChangeRecording(keys.status().index(), bytesMax, total, keys.kept().all());
-        recording.begunMicros = keys.status().stampMicros();
-        recording.isFromFirstMove = !mayHaveOwned;
-        recording.applied(keys);
-        return recording;
+    /// The changes that were written ahead, by slot, for the owner to store and to restore.
+    Map<Integer, List<RowChange>> ahead() {
+        return ahead;
     }
 
-    /// Whether it is from [#ofLog].
-    boolean isOfLog() {
-        return begunMicros > 0;
+    /// Removes and returns the changes that were not written ahead.
+    List<RowChange> take() {
+        List<RowChange> taken = List.copyOf(rows);
+        rows.clear();
+        bytes = 0;
+        return taken;
     }
 
-    /// An entry was applied and written. The recording is complete once the transactions have ended
-    /// that may have written rows ahead before it began.
-    public void applied(Keyspace keys) {
-        if (isOfLog()
-                && completeAfterMicros == Long.MAX_VALUE
-                && keys.locks().oldestMicros() > begunMicros) {
-            completeAfterMicros = keys.status().stampMicros();
-        }
+    boolean hasRows() {
+        return !rows.isEmpty();
     }
 
-    /// Drops the first rows, as far as they are archived.
-    void dropUntil(long archivedMicros) {
-        while (!rows.isEmpty() && rows.getFirst().micros() <= archivedMicros) {
-            dropFirst();
-        }
+    /// Approximate size of the changes since [#take].
+    long bytes() {
+        return bytes;
     }
 
-    private void dropFirst() {
-        RowChange dropped = rows.remove();
-        add(-ROW_BYTES - dropped.bytes());
-        first++;
-        isFromFirstMove = false;
-        if (completeAfterMicros < Long.MAX_VALUE) {
-            completeAfterMicros = Math.max(completeAfterMicros, dropped.micros());
-        }
-    }
-
-    private void makeRoom() {
-        while (!rows.isEmpty() && total.get() > bytesMax) {
-            dropFirst();
-        }
-        if (bytes > bytesMax) {
-            clear(); // rows that were written ahead
-            writing = null;
-            begunMicros = stampMicros;
-            completeAfterMicros = Long.MAX_VALUE;
-            isFromFirstMove = false;
-        }
-    }
-
-    /// The rows after a time, in the order in which they were written.
-    RecordedQuery.Page read(RecordedQuery query, Keyspace keys) {
-        long from = query.recording() == number ? query.from() : 0;
-        BytesWriter out = new BytesWriter();
-        long next = first;
-        for (RowChange change : rows) {
-            if (out.length() >= query.bytesMax()) {
-                break;
-            }
-            if (next >= from && change.micros() > query.afterMicros()) {
-                change.write(out);
-            }
-            next++;
-        }
-        return new RecordedQuery.Page(
-                number,
-                completeAfterMicros,
-                isFromFirstMove,
-                Math.max(next, from),
-                first + rows.size(),
-                out.finish(),
-                keys.status().stampMicros(),
-                closedMicros(keys));
-    }
-
-    private static long closedMicros(Keyspace keys) {
+    /// No later entry can give this time, or an earlier one, to a row (rule R33).
+    static long closedMicros(Keyspace keys) {
         return Math.min(keys.status().stampMicros(), keys.locks().oldestMicros() - 1);
     }
 
@@ -245,9 +177,7 @@ public final class ChangeRecording implements RowObserver {
         }
         entryRows += rows.size() - before;
         boolean isFull = add(ROW_BYTES + change.bytes()) > bytesMax;
-        if (isFull && isOfLog()) {
-            makeRoom();
-        } else if (isFull) {
+        if (isFull) {
             // the entry is missing as a whole, and so is each transaction that holds a lock now
             missedMicros = openMicros;
             for (; entryRows > 0; entryRows--) {

@@ -1,6 +1,5 @@
 package dev.quorate.kv.transfer;
 
-import dev.quorate.backup.ArchiveTick;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.keyspace.Keyspace;
@@ -8,33 +7,19 @@ import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.kv.keyspace.Status;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.read.HeldViews;
-import dev.quorate.read.RecordedQuery;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
-/// The export of a group's keys for a backup, and the recording of later changes; one recording and
-/// a few exports at a time. One lane owns it.
+/// The export of a group's keys for a backup, a few at a time. One lane owns it.
 public final class KeyExport implements AutoCloseable {
     /// Four exports are kept, so that backups on different nodes do not end each other.
     private static final HeldViews.Kind<Frozen> KIND =
             new HeldViews.Kind<>(Frozen.class, 4, ExportRequest.LEASE_NANOS);
 
-    private static final long IDLE_MICROS = TimeUnit.MINUTES.toMicros(10);
-
-    /// How long replicas record while no node writes the archive.
-    private static final long UNARCHIVED_MICROS = TimeUnit.HOURS.toMicros(1);
-
-    /// Memory for all recordings of this node, whatever the archiving node requests.
-    private static final long RECORDED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
-
     private final EngineReference engineReference;
     private final Engine engine;
 
-    private final OwnershipHistory ownership = new OwnershipHistory();
-    private @Nullable ChangeRecording recording;
-    private long recordingUsedMicros;
+    private final Recordings recordings;
 
     /// The time of the last entry or query. It is the clock of `own`.
     private long lastMicros;
@@ -57,7 +42,8 @@ public final class KeyExport implements AutoCloseable {
     }
 
     /// @param engine the group's view of the engine, with its unwritten rows
-    public KeyExport(EngineReference engineReference, Engine engine) {
+    public KeyExport(EngineReference engineReference, Engine engine, Recordings recordings) {
+        this.recordings = recordings;
         this.engineReference = engineReference;
         this.engine = engine;
     }
@@ -73,26 +59,9 @@ public final class KeyExport implements AutoCloseable {
     public Bytes answer(ExportRequest request, Rows rows, Keyspace keys, long nowMicros) {
         Status status = keys.status();
         return switch (request) {
-            case ExportRequest.RecordChanges(long number, long bytesMax) -> {
-                endRecording(keys);
-                recording =
-                        new ChangeRecording(
-                                number,
-                                Math.min(bytesMax, RECORDED_BYTES_MAX),
-                                engineReference.recordedBytes(),
-                                keys.kept().all());
-                keys.observe(recording);
-                recordingUsedMicros = nowMicros;
-                yield recording.read(0, 0, keys).encode();
-            }
-            case ExportRequest.ReadChanges(long number, long from, int bytesMax) -> {
-                ChangeRecording open = recording;
-                if (open == null || open.number() != number) {
-                    yield ExportRequest.Changes.UNKNOWN.encode();
-                }
-                recordingUsedMicros = nowMicros;
-                yield open.read(from, bytesMax, keys).encode();
-            }
+            case ExportRequest.RecordChanges begin ->
+                    recordings.begin(begin, keys, nowMicros).encode();
+            case ExportRequest.ReadChanges read -> recordings.read(read, keys, nowMicros).encode();
             case ExportRequest.Open(long number) -> {
                 Frozen open =
                         views.open(
@@ -113,87 +82,16 @@ public final class KeyExport implements AutoCloseable {
             }
             case ExportRequest.End(long number) -> {
                 views.release(KIND, number);
-                if (recording != null && recording.number() == number) {
-                    endRecording(keys);
-                }
+                recordings.end(number, keys);
                 yield Bytes.EMPTY;
             }
         };
     }
 
-    /// Follows a command of the archive. All earlier changes must be written.
-    public void tick(ArchiveTick tick, Keyspace keys) {
-        if (tick.bytesMax() <= 0) {
-            endRecording(keys);
-            return;
-        }
-        record(tick.bytesMax(), keys).dropUntil(tick.archivedMicros());
-        recordingUsedMicros = keys.status().stampMicros();
-    }
-
-    /// Begins to record, because a vShard arrives from a group that does.
-    public void recordArrival(Keyspace keys) {
-        record(RECORDED_BYTES_MAX, keys);
-    }
-
-    private ChangeRecording record(long bytesMax, Keyspace keys) {
-        ChangeRecording open = recording;
-        if (open == null || !open.isOfLog()) {
-            endRecording(keys);
-            open =
-                    ChangeRecording.ofLog(
-                            Math.min(bytesMax, RECORDED_BYTES_MAX),
-                            engineReference.recordedBytes(),
-                            keys,
-                            ownership.mayHaveOwned());
-            recording = open;
-            keys.observe(open);
-            recordingUsedMicros = keys.status().stampMicros();
-        }
-        return open;
-    }
-
-    /// Whether the group has ever received a vShard. If not, a recording that begins with the first
-    /// move has all of the group's changes.
-    public OwnershipHistory ownership() {
-        return ownership;
-    }
-
-    /// Whether the log has begun a recording.
-    public boolean isArchived() {
-        return recording != null && recording.isOfLog();
-    }
-
-    /// Reads recorded changes.
-    public RecordedQuery.Page answer(RecordedQuery query, Keyspace keys) {
-        return recording != null && recording.isOfLog()
-                ? recording.read(query, keys)
-                : RecordedQuery.Page.NONE;
-    }
-
-    /// What records the group's changes; null if there is none.
-    public @Nullable ChangeRecording recording() {
-        return recording;
-    }
-
-    /// Ends the recording.
-    public void endRecording(Keyspace keys) {
-        if (recording != null) {
-            keys.ignore(recording);
-            recording.clear();
-            recording = null;
-        }
-    }
-
-    /// Ends a recording that has not been read for a while, to free its memory.
-    public void endIfIdle(Keyspace keys, long nowMicros) {
+    /// Ends the exports that have not been read for a while.
+    public void endIfIdle(long nowMicros) {
         lastMicros = nowMicros;
         own.expire();
-        if (recording != null
-                && nowMicros - recordingUsedMicros
-                        > (recording.isOfLog() ? UNARCHIVED_MICROS : IDLE_MICROS)) {
-            endRecording(keys);
-        }
     }
 
     private static ExportRequest.Page page(Frozen open, ExportRequest.Read read) {

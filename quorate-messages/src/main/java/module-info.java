@@ -5,6 +5,7 @@ import org.jspecify.annotations.NullMarked;
 module dev.quorate.message {
     requires static transitive org.jspecify;
 
+    exports dev.quorate.changes;
     exports dev.quorate.lock;
     exports dev.quorate.message;
 }

@@ -224,6 +224,7 @@ class ArchitectureTest {
                                         JavaClass.Predicates.resideOutsideOfPackages(
                                                 "dev.quorate.client..",
                                                 "dev.quorate.message",
+                                                "dev.quorate.changes",
                                                 "dev.quorate.lock")))
                 .check(ALL);
     }

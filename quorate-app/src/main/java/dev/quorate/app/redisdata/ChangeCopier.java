@@ -27,7 +27,7 @@ final class ChangeCopier {
     private static final Duration QUIET_TIME = Duration.ofSeconds(1);
 
     private final RetryingClient redis;
-    private final ChangeFeed feed;
+    private final SourceChanges feed;
     private final ImportTarget target;
     private final Findings unfit;
     private final Findings different;
@@ -38,7 +38,7 @@ final class ChangeCopier {
 
     ChangeCopier(
             RetryingClient redis,
-            ChangeFeed feed,
+            SourceChanges feed,
             ImportTarget target,
             Findings unfit,
             Findings different) {
@@ -109,7 +109,7 @@ final class ChangeCopier {
     }
 
     private void copyChanges() {
-        ChangeFeed.Changes changes = feed.take();
+        SourceChanges.Changes changes = feed.take();
         if (changes.hasFunctions) {
             unfit.add("functions were changed in Redis");
         }

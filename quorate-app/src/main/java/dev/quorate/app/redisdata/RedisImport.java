@@ -120,7 +120,7 @@ public final class RedisImport {
             CutOver cutOver)
             throws IOException {
         int firstDatabase = snapshot.streamDatabase();
-        try (ChangeFeed feed = new ChangeFeed(link, redis.endpoint())) {
+        try (SourceChanges feed = new SourceChanges(link, redis.endpoint())) {
             feed.start(firstDatabase);
             load(snapshot, target, feed::requireRunning);
             snapshot.close(); // frees its disk space

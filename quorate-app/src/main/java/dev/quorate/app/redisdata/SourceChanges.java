@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Collects the names of the keys that change in Redis. It reads on its own thread from the end of
 /// the snapshot on, so that Redis does not have to buffer changes during a long load.
-final class ChangeFeed implements AutoCloseable {
+final class SourceChanges implements AutoCloseable {
     private static final Duration ACKNOWLEDGE_INTERVAL = Duration.ofMillis(200);
 
     private final ReplicationLink link;
@@ -50,7 +50,7 @@ final class ChangeFeed implements AutoCloseable {
     }
 
     /// @param link has just delivered its snapshot
-    ChangeFeed(ReplicationLink link, RedisEndpoint source) {
+    SourceChanges(ReplicationLink link, RedisEndpoint source) {
         this.link = link;
         this.redis = new RetryingClient(source);
         this.commandKeys = new CommandKeys(redis);

@@ -29,6 +29,7 @@
     <module>quorate-lua</module>
     <module>quorate-kv</module>
     <module>quorate-admin</module>
+    <module>quorate-s3</module>
     <module>quorate-sim</module>
     <module>quorate-entities</module>
     <module>quorate-spring-boot-starter</module>
@@ -50,6 +51,7 @@
     <archunit.version>1.5.0</archunit.version>
     <awaitility.version>4.3.0</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <aws.version>2.59.7</aws.version>
     <datasketches.version>9.1.0</datasketches.version>
     <duckdb.version>1.5.6.0</duckdb.version>
     <errorprone.version>2.52.0</errorprone.version>
@@ -440,6 +442,7 @@
                 <include>dev/quorate/entity/*.java</include>
                 <include>dev/quorate/kv/*.java</include>
                 <include>dev/quorate/lock/*.java</include>
+                <include>dev/quorate/changes/*.java</include>
                 <include>dev/quorate/listener/*.java</include>
                 <include>dev/quorate/message/*.java</include>
                 <include>dev/quorate/metadata/*.java</include>

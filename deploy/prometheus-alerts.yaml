@@ -39,7 +39,7 @@ groups:
         for: 1m
         annotations: {summary: "A disk is full, and writes may be refused: run quorate health"}
       - alert: QuorateBackups
-        expr: max by (job, kind, severity) (quorate_problems{kind=~"archive-stopped|archive-lags|backup-overdue|backup-failed"}) > 0
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"archive-stopped|archive-lags|archive-hole|backup-overdue|backup-failed|backup-unverified"}) > 0
         for: 5m
         annotations: {summary: "Backups or the archive do not work: run quorate health"}
       - alert: QuorateQuotaLow

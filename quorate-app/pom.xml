@@ -32,6 +32,10 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
+      <artifactId>quorate-s3</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
       <artifactId>quorate-sim</artifactId>
       <scope>test</scope>
     </dependency>

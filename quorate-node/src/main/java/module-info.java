@@ -28,6 +28,10 @@ module dev.quorate.node {
     exports dev.quorate.node.address to
             dev.quorate.admin,
             quorate.app;
+    exports dev.quorate.node.archive to
+            com.fasterxml.jackson.databind,
+            dev.quorate.admin,
+            quorate.app;
     exports dev.quorate.node.backup to
             dev.quorate.admin,
             dev.quorate.entities;
@@ -36,6 +40,9 @@ module dev.quorate.node {
             dev.quorate.kv,
             dev.quorate.listener,
             dev.quorate.sim;
+    exports dev.quorate.node.changes to
+            dev.quorate.admin,
+            dev.quorate.rows;
     exports dev.quorate.node.formation to
             quorate.app;
     exports dev.quorate.node.health to
@@ -46,6 +53,10 @@ module dev.quorate.node {
             dev.quorate.listener,
             dev.quorate.rows,
             dev.quorate.sim;
+    exports dev.quorate.node.objects to
+            dev.quorate.admin,
+            dev.quorate.s3,
+            quorate.app;
     exports dev.quorate.node.query to
             dev.quorate.sim;
     exports dev.quorate.node.recovery to
@@ -61,4 +72,7 @@ module dev.quorate.node {
             dev.quorate.kv,
             dev.quorate.rows,
             dev.quorate.sim;
+
+    uses dev.quorate.node.changes.ChangeDecoder;
+    uses dev.quorate.node.objects.BucketProvider;
 }

@@ -39,12 +39,16 @@ import dev.quorate.admin.metrics.BoundMeters;
 import dev.quorate.admin.metrics.Metrics;
 import dev.quorate.admin.metrics.MetricsText;
 import dev.quorate.admin.metrics.ResourceUsage;
+import dev.quorate.changes.ChangeFeed;
+import dev.quorate.changes.FeedFilter;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.changes.ArchiveFeed;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.node.health.ProblemList;
 import dev.quorate.node.health.StopVerdict;
 import io.micrometer.core.instrument.Tags;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,6 +70,7 @@ public final class NodeAdmin implements AutoCloseable {
     private final AdminPeers peers;
     private final HistoryService history;
     private final EventRecorder events;
+    private final ArchiveFeed feed;
 
     private NodeAdmin(
             AdminServer server,
@@ -73,7 +78,9 @@ public final class NodeAdmin implements AutoCloseable {
             BoundMeters meters,
             AdminPeers peers,
             HistoryService history,
-            EventRecorder events) {
+            EventRecorder events,
+            ArchiveFeed feed) {
+        this.feed = feed;
         this.events = events;
         this.peers = peers;
         this.history = history;
@@ -153,7 +160,30 @@ public final class NodeAdmin implements AutoCloseable {
         views.update(new ProblemList(List.of(), 0, List.of())); // starts the timers
         history.start();
         peers.serve(own);
-        return new NodeAdmin(server, backups, views.meters, peers, history, events);
+        return new NodeAdmin(
+                server,
+                backups,
+                views.meters,
+                peers,
+                history,
+                events,
+                new ArchiveFeed(node.metadata()::view, node.scheduler()));
+    }
+
+    /// The changes of the cluster's keys or entities. The cluster must archive them, in a location
+    /// that this node can read.
+    ///
+    /// Reading throws an [UncheckedIOException] if the archive cannot be read now, and an
+    /// [IllegalStateException] if there is none.
+    public ChangeFeed changes(FeedFilter filter) {
+        return (position, wait) -> {
+            try {
+                return feed.read(
+                        position, filter::accepts, wait, Thread.currentThread()::isInterrupted);
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed.getMessage(), failed);
+            }
+        };
     }
 
     /// The address, such as `http://127.0.0.1:8081`.
@@ -229,7 +259,7 @@ public final class NodeAdmin implements AutoCloseable {
 
         @Override
         public ProblemsDocument problems() {
-            return ProblemsDocument.of(node.health().problems());
+            return ProblemsDocument.of(node.health().problems(), node.settings().all().now());
         }
 
         @Override

@@ -152,7 +152,7 @@ final class AnyNodeCases {
     private void verifyCancel(Path scratch) throws IOException {
         BackupTarget target = new BackupTarget(scratch.resolve("backups").toString());
         Path file = Files.createFile(scratch.resolve("file"));
-        BackupTarget onAFile = new BackupTarget(file.toString(), null, "1h");
+        BackupTarget onAFile = new BackupTarget(file.toString(), null, "1h", null);
         assertThatThrownBy(() -> client.call(entry, AdminApi.BACKUP_TAKE, onAFile))
                 .hasMessageContaining(file + " exists and is not a directory");
         // a backup may end before the request arrives

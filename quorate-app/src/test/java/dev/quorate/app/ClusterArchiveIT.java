@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.backup.ArchivedMoments;
-import dev.quorate.admin.backup.BackupDirectory;
+import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.objects.TargetAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,7 +64,9 @@ class ClusterArchiveIT {
                     .until(() -> ArchivedMoments.in(backups).getLast().to().isAfter(moment));
             run(fleet, 3, "backup", backups.toString(), "--stop");
         }
-        assertThat(BackupDirectory.required(backups)).as("no hole has caused a backup").hasSize(1);
+        assertThat(BackupCatalog.at(TargetAddress.of(backups)).required())
+                .as("no hole has caused a backup")
+                .hasSize(1);
         System.getLogger("archive")
                 .log(
                         System.Logger.Level.INFO,

@@ -1,5 +1,8 @@
 package dev.quorate.admin.backup;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
 /// The archive of changes that a node writes.
 ///
 /// @param directory for backups; empty if the node writes no archive
@@ -10,6 +13,19 @@ package dev.quorate.admin.backup;
 public record ArchiveProgress(
         String directory, String until, double lagSeconds, long bytes, String problem) {
     public static final ArchiveProgress NONE = new ArchiveProgress("", "", 0, 0, "");
+
+    /// The progress of a writer.
+    ///
+    /// @param reached the last moment that can be restored, or else the beginning of the archive
+    static ArchiveProgress of(
+            Object directory, Instant reached, boolean isRestorable, long bytes, String problem) {
+        return new ArchiveProgress(
+                directory.toString(),
+                isRestorable ? reached.truncatedTo(ChronoUnit.MILLIS).toString() : "",
+                reached.until(Instant.now(), ChronoUnit.MILLIS) / 1_000.0,
+                bytes,
+                problem);
+    }
 
     /// Whether the node writes an archive.
     public boolean isOn() {

@@ -1,8 +1,12 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.archive.BackupDescription;
+import dev.quorate.node.archive.SavedUsers;
+import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.objects.TargetAddress;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -32,48 +36,55 @@ public final class ArchivedMoments {
     ///
     /// @param directory with backups, or a backup
     /// @throws BackupFailed if it contains none
-    public static List<Span> in(Path directory) throws IOException {
+    public static List<Span> in(BackupCatalog directory) throws IOException {
         return in(directory, _ -> {});
+    }
+
+    /// The same for a directory without encryption.
+    public static List<Span> in(Path directory) throws IOException {
+        return in(BackupCatalog.at(TargetAddress.of(directory)));
     }
 
     /// The same.
     ///
     /// @param damage receives a sentence for each place at which the archive is damaged
-    static List<Span> in(Path directory, Consumer<String> damage) throws IOException {
+    static List<Span> in(BackupCatalog directory, Consumer<String> damage) throws IOException {
         List<Span> spans = new ArrayList<>();
-        ChangePosition read = null;
-        for (BackupDirectory backup : BackupDirectory.required(directory)) {
-            BackupDirectory.Content content = backup.describedIfIntact();
-            ChangePosition start = content == null ? null : ChangePosition.of(content.changes());
-            // a backup is complete without the archive, and may have been copied alone
-            if (content == null
-                    || start == null
-                    || !Files.exists(ChangePosition.directory(backup.parent()))) {
-                continue;
+        LaterChanges read = null;
+        for (BackupCatalog.Entry backup : directory.required()) {
+            BackupDescription description = backup.description();
+            if (description == null
+                    || !directory.keys().reads(description.keyId())
+                    || (read != null && read.hasReached(description))) {
+                continue; // unreadable, or the same changes
             }
-            if (read != null && start.isReachedBy(read)) {
-                continue; // the same changes
-            }
-            Instant from = instant(content.stampMicros());
-            Instant to;
-            try (ChangeReader in = new ChangeReader(backup.parent(), start)) {
-                to = instant(in.skipTo(Long.MAX_VALUE));
-                read = in.position();
+            try (LaterChanges in = LaterChanges.after(backup.backup(), description)) {
+                if (in == null) {
+                    continue;
+                }
+                Span span =
+                        new Span(
+                                instant(description.stampMicros()),
+                                instant(in.skipTo(Long.MAX_VALUE)));
+                read = in;
                 if (in.damage() != null) {
                     damage.accept(
                             "%s: moments from %s to the next backup cannot be restored"
-                                    .formatted(in.damage(), max(from, to)));
+                                    .formatted(in.damage(), max(span.from(), span.to())));
                 }
-            }
-            Span last = spans.isEmpty() ? null : spans.getLast();
-            boolean isWithin = last != null && !from.isAfter(last.to());
-            if (last != null && isWithin) {
-                spans.set(spans.size() - 1, new Span(last.from(), max(last.to(), to)));
-            } else if (!to.isBefore(from)) {
-                spans.add(new Span(from, to));
+                add(span, spans);
             }
         }
         return spans;
+    }
+
+    private static void add(Span span, List<Span> spans) {
+        Span last = spans.isEmpty() ? null : spans.getLast();
+        if (last != null && !span.from().isAfter(last.to())) {
+            spans.set(spans.size() - 1, new Span(last.from(), max(last.to(), span.to())));
+        } else if (!span.to().isBefore(span.from())) {
+            spans.add(span);
+        }
     }
 
     private static Instant max(Instant one, Instant other) {
@@ -86,12 +97,11 @@ public final class ArchivedMoments {
 
     /// The moment that a user means. Names and printed times of backups have whole seconds: such a
     /// time just before a span means its start.
-    static Instant meantBy(Path directory, Instant typed) throws IOException {
-        boolean isOfBackup = false;
-        for (BackupDirectory backup : BackupDirectory.required(directory)) {
-            BackupDirectory.Content content = backup.describedIfIntact();
-            isOfBackup |= content != null && content.time().equals(typed);
-        }
+    static Instant meantBy(BackupCatalog directory, Instant typed) throws IOException {
+        boolean isOfBackup =
+                directory.required().stream()
+                        .map(BackupCatalog.Entry::description)
+                        .anyMatch(one -> one != null && one.time().equals(typed));
         if (isOfBackup) {
             for (Span span : in(directory)) {
                 if (!span.to().isBefore(typed)) {
@@ -107,21 +117,31 @@ public final class ArchivedMoments {
     /// The latest backup from which the state of a moment can be restored.
     ///
     /// @throws BackupFailed if there is none; names the moments that can be chosen
-    static BackupDirectory backupFor(Path directory, Instant moment) throws IOException {
+    static StoredBackup backupFor(BackupCatalog directory, Instant moment) throws IOException {
         long micros = ChronoUnit.MICROS.between(Instant.EPOCH, moment);
-        BackupDirectory.requireOneCluster(directory);
+        directory.requireOneCluster();
         Set<String> tooShort = new HashSet<>();
-        for (BackupDirectory backup : BackupDirectory.required(directory).reversed()) {
-            BackupDirectory.Content content = backup.describedIfIntact();
-            ChangePosition start = content == null ? null : ChangePosition.of(content.changes());
-            if (content != null
-                    && start != null
-                    && content.stampMicros() <= micros
-                    && !tooShort.contains(start.sequence())) {
-                if (ChangeReader.until(backup.parent(), start, micros) >= micros) {
-                    return backup;
+        for (BackupCatalog.Entry backup : directory.required().reversed()) {
+            BackupDescription description = backup.description();
+            if (description == null
+                    || description.stampMicros() > micros
+                    || tooShort.contains(sequenceOf(description))) {
+                continue;
+            }
+            try (LaterChanges in = LaterChanges.after(backup.backup(), description)) {
+                if (in == null) {
+                    continue;
                 }
-                tooShort.add(start.sequence());
+                directory.keys().require(description.keyId(), backup.backup().toString());
+                long untilMicros = in.skipTo(micros);
+                if (untilMicros >= micros) {
+                    return backup.backup();
+                }
+                if (in.damage() != null && description.position().isPresent() && untilMicros > 0) {
+                    throw new BackupFailed(
+                            in.damage() + ": choose a moment up to " + instant(untilMicros));
+                }
+                tooShort.add(sequenceOf(description));
             }
         }
         List<Span> spans = in(directory);
@@ -138,12 +158,18 @@ public final class ArchivedMoments {
                                                 spans.stream().map(Span::toString).toList())));
     }
 
+    /// The name of a backup's files of changes; empty for segments.
+    private static String sequenceOf(BackupDescription backup) {
+        ChangePosition start = ChangePosition.of(backup.changes());
+        return start == null ? "" : start.sequence();
+    }
+
     /// The last moment that was archived after a backup; null if there is none.
     ///
     /// @throws BackupFailed if damage hides it
-    static @Nullable Instant latestAfter(BackupDirectory backup) throws IOException {
+    static @Nullable Instant latestAfter(StoredBackup backup) throws IOException {
         List<String> damage = new ArrayList<>();
-        List<Span> spans = in(backup.path(), damage::add);
+        List<Span> spans = in(new BackupCatalog(backup.files(), backup.keys()), damage::add);
         if (!damage.isEmpty()) {
             throw new BackupFailed(damage.getFirst() + "; name an earlier one with --at");
         }
@@ -152,30 +178,18 @@ public final class ArchivedMoments {
 
     /// The users at a moment after a verified backup; null if they were not saved.
     static @Nullable SavedUsers usersAt(
-            BackupDirectory backup, BackupDirectory.Content content, long micros)
-            throws IOException {
+            StoredBackup backup, StoredBackup.Content content, long micros) throws IOException {
         SavedUsers users = backup.users(content);
-        try (ChangeReader in = changesAfter(backup)) {
+        try (LaterChanges in = LaterChanges.required(backup)) {
             for (var frame = in.next();
                     frame != null && frame.untilMicros() < micros;
                     frame = in.next()) {
-                ChangeReader.UsersChange change = frame.users();
+                SavedUsers.Since change = frame.users();
                 if (change != null && change.micros() <= micros) {
                     users = change.users();
                 }
             }
         }
         return users;
-    }
-
-    /// Opens the changes after a backup.
-    ///
-    /// @throws BackupFailed if there are none
-    static ChangeReader changesAfter(BackupDirectory backup) throws IOException {
-        ChangePosition from = ChangePosition.of(backup.described().changes());
-        if (from == null) {
-            throw new BackupFailed("the changes after " + backup.path() + " are not archived");
-        }
-        return new ChangeReader(backup.parent(), from);
     }
 }

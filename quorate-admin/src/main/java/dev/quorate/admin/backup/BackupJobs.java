@@ -6,10 +6,17 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.WholeState;
+import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.archive.BackupDrafts;
+import dev.quorate.node.archive.BackupRetention;
+import dev.quorate.node.archive.BackupSchedule;
+import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ClusterExport;
+import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.PrintableText;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Takes and restores backups through a running node, one at a time, in the background, and
-/// archives changes meanwhile. The files are on the node's machine. Thread-safe.
+/// archives changes meanwhile. Directories and key files are on the node's machine. Thread-safe.
 public final class BackupJobs implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupJobs.class);
 
@@ -62,37 +69,27 @@ public final class BackupJobs implements AutoCloseable {
                     .name("quorate-backup-clean-up")
                     .start(() -> UnfinishedBackup.deleteAbandoned(target));
         }
-        duties = new ClusterDuties(node, new Scheduled(), home);
+        duties = new ClusterDuties(node, new NodeArchiveHost(node, this), home);
         duties.start();
     }
 
-    private final class Scheduled implements ClusterDuties.Jobs {
-        @Override
-        public boolean backupIfIdle(Path target) {
-            synchronized (BackupJobs.this) {
-                boolean isIdle = !last.isRunning();
-                if (isIdle) {
-                    BackupSchedule schedule = duties.schedule();
-                    backup(
-                            target,
-                            schedule != null && schedule.directory().equals(target)
-                                    ? schedule.keep()
-                                    : 0);
-                }
-                return isIdle;
-            }
-        }
+    synchronized boolean isIdle() {
+        return !last.isRunning();
+    }
 
-        @Override
-        public String sentence(Throwable failure, String directory) {
-            return BackupJobs.this.sentence(failure, directory);
+    /// Begins a backup for the schedule or the archive, unless another job runs.
+    synchronized void backupIfIdle(TargetAddress target) {
+        if (isIdle()) {
+            BackupSchedule schedule = duties.schedule();
+            int keep = schedule != null && schedule.target().equals(target) ? schedule.keep() : 0;
+            start("backup", target, () -> write(target, keep));
         }
     }
 
     /// The running job, or the last one.
     public synchronized BackupProgress progress() {
         BackupProgress job = last.isRunning() ? counters.of(last) : last;
-        ChangeArchive archive = duties.archive();
+        RunningArchive archive = duties.archive();
         return job.with(archive == null ? ArchiveProgress.NONE : archive.progress());
     }
 
@@ -101,31 +98,54 @@ public final class BackupJobs implements AutoCloseable {
     /// @param target a directory for backups, which gets a new one for this
     /// @throws IllegalArgumentException if another job runs
     public void backup(Path target) {
-        backup(target, 0);
+        backup(TargetAddress.of(target), 0);
     }
 
-    /// Like [#backup(Path)]; after a success it deletes older backups of this cluster there.
+    /// Like [#backup(Path)] for any location; after a success it deletes older backups of this
+    /// cluster there.
     ///
     /// @param keep how many backups remain, with the new one; 0 for all
-    public void backup(Path target, int keep) {
+    public void backup(TargetAddress target, int keep) {
+        BackupSchedule schedule = duties.schedule();
+        requireSameKeys(target, schedule == null ? null : schedule.target());
+        requireSameKeys(target, duties.archiveTarget());
         start("backup", target, () -> write(target, keep));
     }
 
-    private String write(Path target, int keep) throws IOException {
-        BackupDirectory.requireTarget(target, node.view().cluster());
-        BackupTargets.probe(target);
-        ChangeArchive changes = archiveIn(target);
+    private static void requireSameKeys(TargetAddress target, @Nullable TargetAddress present) {
+        if (present != null
+                && present.location().equals(target.location())
+                && !present.equals(target)) {
+            throw new IllegalArgumentException(
+                    "The cluster writes to %s %s. Give the same, or end that with --stop before."
+                            .formatted(
+                                    present,
+                                    present.keyFile().isEmpty()
+                                            ? "without --key-file"
+                                            : "with --key-file " + present.keyFile()));
+        }
+    }
+
+    private String write(TargetAddress target, int keep) throws IOException {
+        BackupCatalog catalog = usable(target);
+        BackupDrafts drafts = DirectoryDrafts.of(catalog);
         try {
-            BackupDirectory.write(writing, target + "\n");
+            if (!target.isBucket()) {
+                BackupTargets.write(writing, target + "\n");
+            }
         } catch (IOException full) {
             // a node with a full disk can still take a backup; after a kill the next one cleans up
             LOG.warn("{} was not written: {}", writing, full.getMessage());
         }
         try {
-            String result = new BackupWriter(node, counters, changes).write(target);
+            String result =
+                    new BackupWriter(node, counters, archiveIn(target)).write(catalog, drafts);
             noteSuccess();
             int deleted =
-                    keep == 0 ? 0 : BackupTargets.keepLatest(target, node.view().cluster(), keep);
+                    keep == 0
+                            ? 0
+                            : new BackupRetention(catalog, drafts)
+                                    .keepLatest(node.view().cluster(), keep);
             return deleted == 0 ? result : result + " Older backups deleted: " + deleted + ".";
         } finally {
             Files.deleteIfExists(writing);
@@ -143,38 +163,51 @@ public final class BackupJobs implements AutoCloseable {
         }
     }
 
-    private @Nullable ChangeArchive archiveIn(Path target) {
-        ChangeArchive present = duties.archive();
-        return present != null && present.backups().equals(target) ? present : null;
+    private @Nullable RunningArchive archiveIn(TargetAddress target) {
+        RunningArchive present = duties.archive();
+        return present != null && present.plan().target().equals(target) ? present : null;
     }
 
     /// Makes the cluster repeat backups, in place of an earlier schedule. Any node that has the
     /// directory takes them.
     ///
-    /// @param keep as for [#backup(Path, int)]
+    /// @param keep as for [#backup(TargetAddress, int)]
     /// @throws IllegalArgumentException if the directory does not suit, or the cluster does not
     ///   answer
-    public void schedule(Path target, Duration interval, int keep) throws IOException {
+    public void schedule(TargetAddress target, Duration interval, int keep) throws IOException {
         if (!ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())) {
             throw new IllegalArgumentException(
                     "A schedule needs cluster version 4: see `quorate upgrade`.");
         }
+        requireValid(target);
+        requireSameKeys(target, duties.archiveTarget());
         BackupSchedule schedule = new BackupSchedule(target, interval, Instant.now(), keep);
         refusing(() -> {
-            requireUsable(target);
-            BackupTargets.probe(target);
-            DirectoryClaim.offer(schedule.claimFile(), schedule.id());
+            schedule.offer(usable(target).root());
             node.settings().set(ArchiveSettings.SCHEDULE, schedule.setting());
         });
     }
 
-    private void requireUsable(Path target) throws IOException {
-        if (!target.isAbsolute()
-                || !PrintableText.line(target.toString()).equals(target.toString())) {
+    private void requireValid(TargetAddress target) {
+        String both = target.location() + target.keyFile();
+        if (!PrintableText.line(both).equals(both)
+                || !(target.isBucket() || Path.of(target.location()).isAbsolute())
+                || !(target.keyFile().isEmpty() || Path.of(target.keyFile()).isAbsolute())) {
             throw new IllegalArgumentException(
-                    "The directory must be an absolute path, in one line.");
+                    "The directory and the key file must each be an absolute path, in one line.");
         }
-        BackupDirectory.requireTarget(target, node.view().cluster());
+        if (!target.isPlainDirectory() && !ClusterFeature.ARCHIVE_SEGMENTS.isIn(node.version())) {
+            throw new IllegalArgumentException(
+                    "Buckets and key files need cluster version 5: see `quorate upgrade`.");
+        }
+    }
+
+    /// Opens a location that this cluster may write, and creates it.
+    private BackupCatalog usable(TargetAddress target) throws IOException {
+        BackupCatalog catalog = BackupCatalog.at(target);
+        catalog.requireTarget(node.view().cluster());
+        BackupTargets.probe(catalog.root());
+        return catalog;
     }
 
     private interface Change {
@@ -196,20 +229,22 @@ public final class BackupJobs implements AutoCloseable {
     /// @throws IllegalArgumentException if another job runs, or an archive elsewhere
     /// @throws IOException if the node's directory cannot be written
     public void archive(Path target) throws IOException {
-        archive(target, 0);
+        archive(TargetAddress.of(target), 0);
     }
 
     /// Like [#archive(Path)].
     ///
-    /// @param keep as for [#backup(Path, int)]
-    public void archive(Path target, int keep) throws IOException {
-        Path present = duties.archiveDirectory();
+    /// @param keep as for [#backup(TargetAddress, int)]
+    public void archive(TargetAddress target, int keep) throws IOException {
+        TargetAddress present = duties.archiveTarget();
+        requireValid(target);
+        requireSameKeys(target, present);
         if (present != null && !present.equals(target)) {
             throw new IllegalArgumentException(
                     "Changes are archived in %s. End that with --stop before.".formatted(present));
         }
         refusing(() -> {
-            requireUsable(target);
+            BackupCatalog.at(target).requireTarget(node.view().cluster());
             if (!new ClusterExport(node).isStore()) {
                 throw new BackupFailed(
                         "Only the key-value store and entities archive changes: take backups of"
@@ -219,12 +254,12 @@ public final class BackupJobs implements AutoCloseable {
         start("backup", target, () -> archived(target, keep));
     }
 
-    private String archived(Path target, int keep) throws IOException {
-        BackupTargets.probe(target);
+    private String archived(TargetAddress target, int keep) throws IOException {
+        BackupCatalog catalog = usable(target);
         // if another node becomes the archive's writer, it sees that the first backup is under way
-        try (UnfinishedBackup _ = UnfinishedBackup.begin(target)) {
+        try (Closeable _ = target.isBucket() ? () -> {} : DirectoryDrafts.of(catalog).begin()) {
             duties.startArchive(target);
-            ChangeArchive changes = archiveIn(target);
+            RunningArchive changes = archiveIn(target);
             if (changes == null) {
                 throw new BackupFailed(
                         "the archive of changes could not begin: repeat the command");
@@ -240,12 +275,18 @@ public final class BackupJobs implements AutoCloseable {
     /// @throws IllegalArgumentException if there is neither
     /// @throws IOException if the node's directory cannot be written
     public void stopArchive(Path target) throws IOException {
+        stopArchive(TargetAddress.of(target));
+    }
+
+    /// Like [#stopArchive(Path)] for any location, whatever its key file.
+    public void stopArchive(TargetAddress target) throws IOException {
         if (ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())) {
             var _ = node.settings().confirm(CONFIRMED);
         }
         BackupSchedule schedule = duties.schedule();
-        boolean isScheduled = schedule != null && schedule.directory().equals(target);
-        boolean isArchived = target.equals(duties.archiveDirectory());
+        boolean isScheduled =
+                schedule != null && schedule.target().location().equals(target.location());
+        boolean isArchived = target.location().equals(Objects.toString(duties.archiveTarget(), ""));
         if (!isScheduled && !isArchived) {
             throw new IllegalArgumentException(
                     !ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())
@@ -254,8 +295,8 @@ public final class BackupJobs implements AutoCloseable {
                             : "The cluster does not archive changes in %s, and has no schedule of backups there. Its archive: %s. Its schedule: %s."
                                     .formatted(
                                             target,
-                                            Objects.toString(duties.archiveDirectory(), "none"),
-                                            schedule == null ? "none" : schedule.directory()));
+                                            Objects.toString(duties.archiveTarget(), "none"),
+                                            schedule == null ? "none" : schedule.target()));
         }
         refusing(() -> {
             if (isScheduled) {
@@ -306,15 +347,20 @@ public final class BackupJobs implements AutoCloseable {
 
     /// Starts to load any state of a directory; otherwise like [#restore(Path)].
     public void restore(Path source, RestorePoint point) {
-        start("restore", source, () -> load(source, point));
+        restore(TargetAddress.of(source), point);
     }
 
-    private String load(Path source, RestorePoint point) throws IOException {
-        BackupDirectory.requireOneCluster(source);
-        BackupDirectory backup = BackupDirectory.required(source).getLast();
+    /// Like [#restore(Path, RestorePoint)] for any location.
+    public void restore(TargetAddress source, RestorePoint point) {
+        start("restore", source, () -> load(BackupCatalog.at(source), point));
+    }
+
+    private String load(BackupCatalog source, RestorePoint point) throws IOException {
+        source.requireOneCluster();
+        StoredBackup backup = source.required().getLast().backup();
         String skipped =
-                BackupDirectory.incomplete(source).stream()
-                        .filter(one -> one.compareTo(backup.path()) > 0)
+                BackupReport.incomplete(source).stream()
+                        .filter(one -> one.toString().compareTo(backup.toString()) > 0)
                         .map(
                                 " Warning: the later backup %s is incomplete and was not used."
                                         ::formatted)
@@ -324,15 +370,17 @@ public final class BackupJobs implements AutoCloseable {
             case RestorePoint.At(Instant moment) -> loader.load(source, moment);
             case RestorePoint.LastBackup _ -> loader.load(backup) + laterChanges(backup) + skipped;
             case RestorePoint.Latest _ -> {
+                var _ = backup.listed(); // names a missing key
                 Instant moment = ArchivedMoments.latestAfter(backup);
                 yield moment == null
                         ? loader.load(backup) + " No later changes are archived." + skipped
-                        : loader.load(backup.path(), moment) + skipped;
+                        : loader.load(new BackupCatalog(backup.files(), backup.keys()), moment)
+                                + skipped;
             }
         };
     }
 
-    private static String laterChanges(BackupDirectory backup) {
+    private static String laterChanges(StoredBackup backup) {
         try {
             Instant moment = ArchivedMoments.latestAfter(backup);
             return moment == null
@@ -382,29 +430,35 @@ public final class BackupJobs implements AutoCloseable {
         String run() throws IOException;
     }
 
-    private synchronized void start(String kind, Path directory, Work work) {
+    private synchronized void start(String kind, TargetAddress directory, Work work) {
         if (last.isRunning()) {
             throw new IllegalArgumentException(
                     "A %s is running: %s. Wait for its end."
                             .formatted(last.kind(), last.directory()));
         }
-        if (!directory.isAbsolute()) {
-            throw new IllegalArgumentException("The directory must be an absolute path.");
-        }
+        requireValid(directory);
         counters.reset();
         counters.cancel(false);
         last = BackupProgress.begun(kind, directory.toString());
         Thread.ofVirtual().name("quorate-" + kind).start(() -> run(work));
     }
 
-    private String sentence(Throwable thrown, String directory) {
+    /// Explains a failure of a location.
+    String sentence(Throwable thrown, String directory) {
+        if (thrown instanceof BackupFailed) {
+            return String.valueOf(thrown.getMessage());
+        }
         Throwable failure =
                 thrown instanceof UncheckedIOException io
                         ? Objects.requireNonNull(io.getCause())
                         : thrown;
         String plain =
                 failure instanceof IOException
-                        ? directory + ": " + failure.getMessage() + "."
+                        ? (String.valueOf(failure.getMessage()).contains(directory)
+                                        ? ""
+                                        : directory + ": ")
+                                + failure.getMessage()
+                                + "."
                         : failure.toString();
         return Objects.requireNonNullElse(explanation.apply(failure), plain);
     }

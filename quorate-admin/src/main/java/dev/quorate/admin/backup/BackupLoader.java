@@ -3,18 +3,19 @@ package dev.quorate.admin.backup;
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.StateRestore;
+import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.archive.SavedUsers;
+import dev.quorate.node.archive.StoredBackup;
+import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.node.backup.ClusterImport;
-import dev.quorate.types.Bytes;
+import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /// Loads a backup into a cluster without keys. Blocks.
@@ -32,8 +33,8 @@ final class BackupLoader {
     /// Loads a backup. Verifies all checksums first.
     ///
     /// @return a sentence with the result
-    String load(BackupDirectory source) throws IOException {
-        BackupDirectory.Content content = source.verified();
+    String load(StoredBackup source) throws IOException {
+        StoredBackup.Content content = verified(source);
         source.requireVersion(node.version());
         counters.requireWanted();
         counters.keys(content.keys());
@@ -45,9 +46,10 @@ final class BackupLoader {
             VShardWorkers.forAll(
                     round,
                     vshard -> {
-                        try (PieceReader in = source.open(content, vshard)) {
-                            target.load(vshard, () -> pieces(in), content.stampMicros());
-                        }
+                        target.load(
+                                vshard,
+                                () -> counters.counting(source.pieces(content, vshard)),
+                                content.stampMicros());
                         counters.addVShards(1);
                         return "";
                     });
@@ -66,13 +68,14 @@ final class BackupLoader {
     ///
     /// @param directory with backups and archived changes
     /// @return a sentence with the result
-    String load(Path directory, Instant typed) throws IOException {
+    String load(BackupCatalog directory, Instant typed) throws IOException {
         Instant moment = ArchivedMoments.meantBy(directory, typed);
         long untilMicros = ChronoUnit.MICROS.between(Instant.EPOCH, moment);
-        BackupDirectory source = ArchivedMoments.backupFor(directory, moment);
-        ChangeWriter.requireVersion(
-                source.path().toAbsolutePath().resolveSibling(""), node.version());
-        BackupDirectory.Content content = source.verified();
+        StoredBackup source = ArchivedMoments.backupFor(directory, moment);
+        if (source.files().parent() instanceof DirectoryStore(Path backups)) {
+            ChangeWriter.requireVersion(backups, node.version());
+        }
+        StoredBackup.Content content = verified(source);
         source.requireVersion(node.version());
         counters.requireWanted();
         counters.keys(content.keys());
@@ -91,15 +94,17 @@ final class BackupLoader {
                 vshard -> {
                     pieces[vshard.value()] = -1;
                     if (restore.isLoading(number, vshard)) {
-                        try (PieceReader in = source.open(content, vshard)) {
-                            pieces[vshard.value()] =
-                                    restore.load(number, vshard, 0, () -> pieces(in));
-                        }
+                        pieces[vshard.value()] =
+                                restore.load(
+                                        number,
+                                        vshard,
+                                        0,
+                                        () -> counters.counting(source.pieces(content, vshard)));
                     }
                     return "";
                 });
         ChangeLoader changes = new ChangeLoader(restore, number, pieces, counters);
-        try (ChangeReader in = ArchivedMoments.changesAfter(source)) {
+        try (LaterChanges in = LaterChanges.required(source)) {
             changes.load(in, untilMicros);
         }
         VShardWorkers.forAll(
@@ -123,33 +128,14 @@ final class BackupLoader {
                 : users.restoreInto(node.settings(), number);
     }
 
-    private Iterator<Bytes> pieces(PieceReader in) {
-        return new Iterator<>() {
-            private @Nullable Bytes next = read();
-
-            private @Nullable Bytes read() {
-                try {
-                    return in.next();
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }
-
-            @Override
-            public boolean hasNext() {
-                return next != null;
-            }
-
-            @Override
-            public Bytes next() {
-                Bytes piece = next;
-                if (piece == null) {
-                    throw new NoSuchElementException();
-                }
-                counters.addBytes(piece.length());
-                next = read();
-                return piece;
-            }
-        };
+    private StoredBackup.Content verified(StoredBackup source) throws IOException {
+        // otherwise anyone who can write the target could replace an encrypted backup by their own
+        if (!source.keys().id().isEmpty() && source.described().keyId().isEmpty()) {
+            throw new BackupFailed(
+                    source
+                            + " is not encrypted: if you expect that, restore it without"
+                            + " --key-file");
+        }
+        return source.verified(_ -> counters.requireWanted());
     }
 }

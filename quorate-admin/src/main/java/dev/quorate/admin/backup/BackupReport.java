@@ -1,6 +1,12 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.archive.ObjectDrafts;
+import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.objects.DirectoryStore;
+import dev.quorate.node.objects.ObjectStore;
+import dev.quorate.node.objects.TargetAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -13,7 +19,7 @@ import java.util.List;
 /// @param lines what can be restored, for the operator
 /// @param problems everything that is incomplete, damaged or ambiguous
 public record BackupReport(
-        List<BackupDirectory.Content> intact, List<String> lines, List<String> problems) {
+        List<StoredBackup.Content> intact, List<String> lines, List<String> problems) {
     static final String NO_USERS =
             "Warning: an earlier release wrote this backup, without users and passwords. Unless the"
                 + " new cluster has its own, every client can read the keys: create them with ACL"
@@ -21,57 +27,92 @@ public record BackupReport(
 
     /// Reads all files, and continues after a problem.
     ///
-    /// @param directory with backups, or a backup
+    /// @param location with backups, or a backup
     /// @param point must be restorable, too
-    public static BackupReport of(Path directory, RestorePoint point) throws IOException {
+    public static BackupReport of(TargetAddress location, RestorePoint point) throws IOException {
         BackupReport report =
                 new BackupReport(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        for (Path one : BackupDirectory.incomplete(directory)) {
-            report.problems.add(one + " is incomplete: copy it again, or delete it");
-        }
-        for (Path one : UnfinishedBackup.abandoned(directory)) {
-            report.problems.add(
-                    one + " is incomplete: its node was stopped; the next backup deletes it");
-        }
-        for (BackupDirectory backup : BackupDirectory.in(directory)) {
-            report.verify(backup);
-        }
         try {
-            for (ArchivedMoments.Span span : ArchivedMoments.in(directory, report.problems::add)) {
-                report.lines.add("With --at: any moment from %s.".formatted(span));
+            BackupCatalog directory = BackupCatalog.at(location);
+            report.addIncomplete(directory);
+            for (BackupCatalog.Entry one : directory.all()) {
+                report.verify(one.backup());
             }
-            BackupDirectory.requireOneCluster(directory);
+            report.addSpans(ArchivedMoments.in(directory, report.problems::add));
+            directory.requireOneCluster();
             if (point instanceof RestorePoint.At(Instant typed)) {
                 Instant moment = ArchivedMoments.meantBy(directory, typed);
                 report.lines.add(
                         "%s needs the backup %s."
-                                .formatted(
-                                        moment,
-                                        ArchivedMoments.backupFor(directory, moment).path()));
+                                .formatted(moment, ArchivedMoments.backupFor(directory, moment)));
             }
         } catch (BackupFailed failed) {
             report.problems.add(String.valueOf(failed.getMessage()));
+        } catch (IOException unreachable) {
+            if (!location.isBucket()) {
+                throw unreachable;
+            }
+            report.problems.add(String.valueOf(unreachable.getMessage()));
         }
         return report;
     }
 
-    private void verify(BackupDirectory backup) {
+    /// Folders that look like backups and are none, except those that a node is writing or will
+    /// delete.
+    static List<ObjectStore> incomplete(BackupCatalog directory) throws IOException {
+        return DirectoryDrafts.of(directory) instanceof ObjectDrafts drafts
+                ? drafts.foreign()
+                : directory.incomplete();
+    }
+
+    private void addIncomplete(BackupCatalog directory) throws IOException {
+        for (ObjectStore one : incomplete(directory)) {
+            problems.add(one + " is incomplete: copy it again, or delete it");
+        }
+        if (directory.root() instanceof DirectoryStore(Path path)) {
+            for (Path one : UnfinishedBackup.abandoned(path)) {
+                problems.add(
+                        one + " is incomplete: its node was stopped; the next backup deletes it");
+            }
+        }
+    }
+
+    private void addSpans(List<ArchivedMoments.Span> spans) {
+        for (int i = 0; i < spans.size(); i++) {
+            if (i > 0) {
+                lines.add(
+                        "Warning: the moments between %s and %s cannot be restored."
+                                .formatted(spans.get(i - 1).to(), spans.get(i).from()));
+            }
+            lines.add("With --at: any moment from %s.".formatted(spans.get(i)));
+        }
+    }
+
+    private void verify(StoredBackup backup) throws IOException {
         try {
-            BackupDirectory.Content content = backup.verified();
+            StoredBackup.Content content = backup.verified();
             String warning = backup.users(content) == null ? " " + NO_USERS : "";
+            if (!backup.keys().id().isEmpty()) {
+                warning +=
+                        content.encrypted()
+                                ? " Key: " + backup.described().keyId() + "."
+                                : " Warning: it is not encrypted.";
+            }
             intact.add(content);
             lines.add(
                     "%s is complete: %s, as of %s. Cluster: %s.%s"
                             .formatted(
-                                    backup.path(),
+                                    backup,
                                     backup.summary(content),
                                     content.time(),
                                     content.cluster(),
                                     warning));
         } catch (BackupFailed damaged) {
-            problems.add(String.valueOf(damaged.getMessage()));
+            if (backup.exists()) {
+                problems.add(String.valueOf(damaged.getMessage()));
+            }
         } catch (IOException unreadable) {
-            problems.add(backup.path() + " cannot be read: " + unreadable);
+            problems.add(backup + " cannot be read: " + unreadable);
         }
     }
 }

@@ -1,7 +1,9 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.node.backup.BackupFailed;
-import dev.quorate.types.ClusterId;
+import dev.quorate.node.objects.DirectoryStore;
+import dev.quorate.node.objects.ObjectStore;
+import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -9,25 +11,40 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
 
-/// What is done to a directory for backups before and after a backup.
+/// Checks that a location suits backups, and handles the small files of directories.
 final class BackupTargets {
     private BackupTargets() {}
 
-    /// Creates the directory durably, and tries all that backups and archives need of its file
-    /// system.
+    /// Tries all that backups and archives need of a location, which it creates durably.
     ///
     /// @throws BackupFailed if it lacks something
-    static void probe(Path directory) throws IOException {
+    static void probe(ObjectStore root) throws IOException {
+        if (root instanceof DirectoryStore(Path directory)) {
+            probe(directory);
+            return;
+        }
+        String name = ".probe-" + UUID.randomUUID();
+        boolean isConditional =
+                root.create(name, Bytes.utf8("first")) && !root.create(name, Bytes.utf8("second"));
+        root.delete(name);
+        if (!isConditional) {
+            throw new BackupFailed(
+                    "The server of %s ignores If-None-Match, so a paused node could overwrite files. Upgrade it, or use a directory."
+                            .formatted(root));
+        }
+    }
+
+    private static void probe(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);
-            BackupDirectory.force(directory.resolveSibling(""));
+            DirectoryStore.force(directory.resolveSibling(""));
         }
         try (UnfinishedBackup scratch = UnfinishedBackup.begin(directory)) {
-            Path file = scratch.emptied().path().resolve("probe");
+            Path file = scratch.path().resolve("probe");
             String step = "write a file";
             try (FileChannel channel =
                     FileChannel.open(
@@ -48,35 +65,22 @@ final class BackupTargets {
         }
     }
 
-    /// When the latest intact backup was complete; the epoch if there is none.
-    static Instant latest(Path directory) throws IOException {
-        for (BackupDirectory backup : BackupDirectory.in(directory).reversed()) {
-            if (backup.describedIfIntact() != null) {
-                return Files.getLastModifiedTime(backup.path()).toInstant();
-            }
+    /// The entries of a directory by name; none if it does not exist.
+    static List<Path> list(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
         }
-        return Instant.EPOCH;
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.sorted().toList();
+        }
     }
 
-    /// Deletes all but the latest backups of a cluster. Damaged ones neither count nor are deleted.
-    ///
-    /// @return how many were deleted
-    static int keepLatest(Path directory, ClusterId cluster, int keep) throws IOException {
-        List<Path> own = new ArrayList<>();
-        for (BackupDirectory backup : BackupDirectory.in(directory)) {
-            BackupDirectory.Content content = backup.describedIfIntact();
-            if (content != null && content.cluster().equals(cluster.toString())) {
-                own.add(backup.path());
-            }
-        }
-        List<Path> old = own.subList(0, Math.max(0, own.size() - keep));
-        for (Path one : old) {
-            // after a kill, what is left has a temporary name
-            try (UnfinishedBackup trash = UnfinishedBackup.begin(directory)) {
-                Files.move(
-                        one, trash.emptied().path().resolve("old"), StandardCopyOption.ATOMIC_MOVE);
-            }
-        }
-        return old.size();
+    /// Replaces a small file durably. After a crash it is there as a whole, or not at all.
+    static void write(Path file, String text) throws IOException {
+        Path unfinished = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(unfinished);
+        DirectoryStore.writeNew(unfinished, Bytes.utf8(text));
+        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        DirectoryStore.force(file.toAbsolutePath().resolveSibling(""));
     }
 }

@@ -6,6 +6,12 @@ import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.WholeState;
+import dev.quorate.node.archive.ArchivePlan;
+import dev.quorate.node.archive.ArchiveTiming;
+import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.archive.BackupDescription;
+import dev.quorate.node.archive.SavedUsers;
+import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.ArchiveClient;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ChangeFollower;
@@ -13,6 +19,9 @@ import dev.quorate.node.backup.ChangeSource;
 import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.node.backup.ReplicaFollower;
 import dev.quorate.node.coordination.Subscription;
+import dev.quorate.node.objects.DirectoryStore;
+import dev.quorate.node.objects.Keyring;
+import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.Backoff;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
@@ -24,43 +33,29 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes all changes beside the backups of a directory, until it is closed. When changes were
-/// lost, it begins a new sequence of files and has a new backup taken. For an archive of the
-/// cluster every node has one, and that with the [DirectoryClaim] writes. Thread-safe.
-final class ChangeArchive implements AutoCloseable {
+/// Writes all changes beside the backups of a directory before cluster version 5, until it is
+/// closed. When changes were lost, it begins a new sequence of files and has a new backup taken.
+/// For an archive of the cluster every node has one, and that with the [DirectoryClaim] writes.
+/// Thread-safe.
+final class ChangeArchive implements RunningArchive {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeArchive.class);
     private static final long ROUND_MILLIS = 1_000;
     private static final long LAG_MICROS_MAX = 10_000_000;
 
-    private static final double MILLIS_PER_SECOND = 1_000;
-    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
-    private static final Duration START_MAX = Duration.ofSeconds(30);
     private static final long CLOSE_SECONDS_MAX = 3;
 
-    /// How long to wait for a replica that has changes, and how long a writer without any round
-    /// keeps its claim.
-    private static final Duration REPLICA_WAIT = Duration.ofSeconds(15);
-
-    /// After a start the node compares its clock with others. Until then it may be wrong, and so
-    /// would be the times in the archive.
-    private static final Duration CLOCK_COMPARED = Duration.ofSeconds(5);
-
-    private static final Duration BACKUP_AGE_MAX = Duration.ofHours(24);
-    private static final Duration BACKUP_RETRY = Duration.ofMinutes(1);
-
-    /// Files that no backup needs are kept for this long: the first backup may not be complete yet.
-    private static final Duration UNUSED_MAX = Duration.ofDays(2);
+    private static final ArchiveTiming TIMING = ArchiveTiming.DEFAULT;
 
     /// Changes of users that one round stores; of more, only the last one is added.
     private static final int USER_CHANGES_MAX = 16;
@@ -122,12 +117,18 @@ final class ChangeArchive implements AutoCloseable {
         Thread.ofVirtual().name("quorate-archive").start(this::run);
     }
 
-    Path backups() {
-        return backups;
+    @Override
+    public ArchivePlan plan() {
+        return new ArchivePlan(TargetAddress.of(backups), id);
     }
 
-    String id() {
-        return id;
+    @Override
+    public boolean isHere() throws IOException {
+        return DirectoryClaim.isOffered(claimFile(backups), id);
+    }
+
+    private static BackupCatalog catalogOf(Path backups) {
+        return new BackupCatalog(new DirectoryStore(backups), Keyring.NONE);
     }
 
     /// The file that names the archive of a directory.
@@ -135,8 +136,8 @@ final class ChangeArchive implements AutoCloseable {
         return ChangePosition.directory(backups).resolve("writer");
     }
 
-    /// Creates the directory again, if it does not exist any more.
-    synchronized void create() {
+    @Override
+    public synchronized void create() {
         creates = true;
     }
 
@@ -154,49 +155,25 @@ final class ChangeArchive implements AutoCloseable {
         return notes.size() == 3 ? ChangePosition.of(notes.getLast()) : null;
     }
 
-    /// Waits until changes are recorded.
-    ///
-    /// @throws BackupFailed if that lasts too long
-    synchronized void awaitStart() throws IOException {
-        long endNanos = System.nanoTime() + START_MAX.toNanos();
-        try {
-            while (position() == null) {
-                if (System.nanoTime() - endNanos >= 0) {
-                    throw new BackupFailed(
-                            "the archive of changes has not begun yet, and will try again: "
-                                    + problem);
-                }
-                TimeUnit.MILLISECONDS.timedWait(this, ROUND_MILLIS);
-            }
-        } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", stopping);
-        }
+    @Override
+    public String start() throws IOException {
+        return Objects.toString(position(), "");
     }
 
-    /// A backup is complete that begins at a position.
-    synchronized void backedUp(Path complete, ChangePosition from) {
-        ChangePosition present = position;
-        if (present != null && present.sequence().equals(from.sequence())) {
-            latest = new Latest(complete, Instant.now());
+    @Override
+    public synchronized void backedUp(StoredBackup complete, String start) {
+        ChangePosition from = ChangePosition.of(start);
+        if (position != null && from != null && position.sequence().equals(from.sequence())) {
+            latest = new Latest(Path.of(complete.toString()), Instant.now());
         }
-        try {
-            deleteUnused();
-        } catch (IOException | BackupFailed kept) {
-            LOG.warn("Old changes in {} were not deleted: {}", backups, kept.getMessage());
-        }
+        deleteUnused(backups);
     }
 
-    synchronized ArchiveProgress progress() {
-        if (!isWriter) {
-            return ArchiveProgress.NONE;
-        }
-        return new ArchiveProgress(
-                backups.toString(),
-                isRestorable ? restorable.truncatedTo(ChronoUnit.MILLIS).toString() : "",
-                restorable.until(Instant.now(), ChronoUnit.MILLIS) / MILLIS_PER_SECOND,
-                bytes,
-                problem);
+    @Override
+    public synchronized ArchiveProgress progress() {
+        return isWriter
+                ? ArchiveProgress.of(backups, restorable, isRestorable, bytes, problem)
+                : ArchiveProgress.NONE;
     }
 
     private void run() {
@@ -242,7 +219,7 @@ final class ChangeArchive implements AutoCloseable {
     /// Writes until the archive is closed, changes are lost, or another node should try.
     private void write() throws IOException, InterruptedException {
         if (id.isEmpty()) {
-            BackupDirectory.requireTarget(backups, node.view().cluster());
+            catalogOf(backups).requireTarget(node.view().cluster());
             ChangeFollower follower = new ChangeFollower(new ArchiveClient(node), BYTES_MAX);
             try (ChangeWriter out = new ChangeWriter(backups, creates())) {
                 follow(follower, out, _ -> {});
@@ -272,7 +249,6 @@ final class ChangeArchive implements AutoCloseable {
         synchronized (this) {
             isWriter = claim != null;
             creates = false;
-            notifyAll();
         }
         return claim;
     }
@@ -282,7 +258,7 @@ final class ChangeArchive implements AutoCloseable {
     }
 
     private void writeForCluster(DirectoryClaim claim) throws IOException, InterruptedException {
-        BackupDirectory.requireTarget(backups, node.view().cluster());
+        catalogOf(backups).requireTarget(node.view().cluster());
         MetadataView view = WholeState.of(node).confirmed();
         if (!ArchiveSettings.isOn(view, id)) {
             // the last writer has released the claim because the archive was stopped
@@ -292,12 +268,8 @@ final class ChangeArchive implements AutoCloseable {
             return;
         }
         String lineage = ArchiveSettings.lineage(view);
-        String lineageHash = Long.toHexString(Hash64.of(Bytes.utf8(lineage)));
-        List<String> notes = DirectoryClaim.notes(claimFile(backups), id);
-        ChangeWriter.Resumed resumed =
-                notes.size() >= 2 && notes.get(1).equals(lineageHash)
-                        ? ChangeWriter.resume(backups, notes.getFirst())
-                        : null;
+        String lineageHash = hashOf(lineage);
+        ChangeWriter.Resumed resumed = resumed(backups, id, lineage);
         try (ChangeWriter out =
                 resumed == null
                         ? new ChangeWriter(backups, /* creates= */ false)
@@ -324,11 +296,24 @@ final class ChangeArchive implements AutoCloseable {
         }
     }
 
+    private static String hashOf(String lineage) {
+        return Long.toHexString(Hash64.of(Bytes.utf8(lineage)));
+    }
+
+    /// Continues the last sequence of an archive whose claim is held; null if that is not possible.
+    static ChangeWriter.@Nullable Resumed resumed(Path backups, String id, String lineage)
+            throws IOException {
+        List<String> notes = DirectoryClaim.notes(claimFile(backups), id);
+        return notes.size() >= 2 && notes.get(1).equals(hashOf(lineage))
+                ? ChangeWriter.resume(backups, notes.getFirst())
+                : null;
+    }
+
     private void resume(ChangeWriter out, long untilMicros) throws IOException {
         LOG.info("The archive of changes in {} continues on this node", backups);
         // changes of users while no node wrote count from now on
         out.writeUsers(
-                new ChangeReader.UsersChange(
+                new SavedUsers.Since(
                         WholeState.of(node).nowMicros(),
                         SavedUsers.of(node.settings().all().now())));
         Latest found = latestOf(out.position());
@@ -341,15 +326,16 @@ final class ChangeArchive implements AutoCloseable {
 
     /// The latest backup that the sequence of a position follows, whichever node wrote it.
     private @Nullable Latest latestOf(@Nullable ChangePosition any) throws IOException {
-        for (BackupDirectory one : BackupDirectory.in(backups).reversed()) {
-            BackupDirectory.Content content = one.describedIfIntact();
+        for (BackupCatalog.Entry one : catalogOf(backups).all().reversed()) {
+            BackupDescription content = one.description();
             ChangePosition start = content == null ? null : ChangePosition.of(content.changes());
             if (content != null
                     && start != null
                     && any != null
                     && start.sequence().equals(any.sequence())) {
                 return new Latest(
-                        one.path(), Instant.EPOCH.plus(content.stampMicros(), ChronoUnit.MICROS));
+                        Path.of(one.backup().toString()),
+                        Instant.EPOCH.plus(content.stampMicros(), ChronoUnit.MICROS));
             }
         }
         return null;
@@ -362,7 +348,7 @@ final class ChangeArchive implements AutoCloseable {
 
     private void follow(ChangeSource source, ChangeWriter out, Announcer others)
             throws IOException, InterruptedException {
-        BlockingDeque<ChangeReader.UsersChange> users = new LinkedBlockingDeque<>(USER_CHANGES_MAX);
+        BlockingDeque<SavedUsers.Since> users = new LinkedBlockingDeque<>(USER_CHANGES_MAX);
         long roundNanos = System.nanoTime();
         int announcedFile = -1;
         try (Subscription _ = followUsers(users)) {
@@ -393,8 +379,7 @@ final class ChangeArchive implements AutoCloseable {
     }
 
     /// @return why the archive lags; empty if it does not
-    private String store(
-            ChangeSource.Round round, Queue<ChangeReader.UsersChange> users, ChangeWriter out)
+    private String store(ChangeSource.Round round, Queue<SavedUsers.Since> users, ChangeWriter out)
             throws IOException {
         for (var change = users.poll(); change != null; change = users.poll()) {
             out.writeUsers(change);
@@ -423,15 +408,13 @@ final class ChangeArchive implements AutoCloseable {
                 : "";
     }
 
-    private Subscription followUsers(BlockingDeque<ChangeReader.UsersChange> changes) {
+    private Subscription followUsers(BlockingDeque<SavedUsers.Since> changes) {
         return node.settings()
                 .all()
                 .listen((before, after) -> {
                     SavedUsers users = SavedUsers.of(after);
                     if (!users.equals(SavedUsers.of(before))) {
-                        var change =
-                                new ChangeReader.UsersChange(
-                                        WholeState.of(node).nowMicros(), users);
+                        var change = new SavedUsers.Since(WholeState.of(node).nowMicros(), users);
                         while (!changes.offerLast(change)) {
                             changes.pollLast();
                         }
@@ -448,7 +431,6 @@ final class ChangeArchive implements AutoCloseable {
             restorable = Instant.EPOCH.plus(untilMicros, ChronoUnit.MICROS);
             isRestorable = true;
         }
-        notifyAll();
     }
 
     private synchronized boolean isBackupDue() throws IOException {
@@ -463,29 +445,35 @@ final class ChangeArchive implements AutoCloseable {
         }
         boolean isDue =
                 position != null
-                        && (last == null || last.at().plus(BACKUP_AGE_MAX).isBefore(now))
-                        && (lastTry == null || lastTry.plus(BACKUP_RETRY).isBefore(now));
+                        && (last == null || last.at().plus(TIMING.refresh()).isBefore(now))
+                        && (lastTry == null || lastTry.plus(TIMING.retry()).isBefore(now));
         if (isDue) {
             lastTry = now;
         }
         return isDue;
     }
 
-    /// Deletes files with changes before the oldest backup of their sequence.
-    private void deleteUnused() throws IOException {
+    /// Deletes files with changes before the oldest backup of their sequence. A failure is only
+    /// logged.
+    static void deleteUnused(Path backups) {
+        try {
+            deleteUnused(backups, catalogOf(backups).all());
+        } catch (IOException | BackupFailed kept) {
+            LOG.warn("Old changes in {} were not deleted: {}", backups, kept.getMessage());
+        }
+    }
+
+    private static void deleteUnused(Path backups, List<BackupCatalog.Entry> complete)
+            throws IOException {
         List<ChangePosition> used = new ArrayList<>();
-        for (BackupDirectory one : BackupDirectory.in(backups)) {
-            ChangePosition start = ChangePosition.of(one.described().changes());
+        for (BackupCatalog.Entry one : complete) {
+            ChangePosition start = ChangePosition.of(one.backup().described().changes());
             if (start != null) {
                 used.add(start);
             }
         }
-        List<Path> all;
-        try (Stream<Path> files = Files.list(ChangePosition.directory(backups))) {
-            all = files.toList();
-        }
-        Instant limit = Instant.now().minus(UNUSED_MAX);
-        for (Path file : all) {
+        Instant limit = Instant.now().minus(TIMING.kept());
+        for (Path file : BackupTargets.list(ChangePosition.directory(backups))) {
             ChangePosition start = ChangePosition.ofFile(file);
             if (start != null
                     && used.stream().noneMatch(start::isNeededFor)
@@ -495,7 +483,6 @@ final class ChangeArchive implements AutoCloseable {
         }
     }
 
-    /// Ends the archive after its present round, or without it if a group does not answer.
     @Override
     public void close() {
         closing.countDown();

@@ -56,7 +56,7 @@ final class ChangeLoader {
     }
 
     /// Loads the changes up to a log time.
-    void load(ChangeReader in, long untilMicros) throws IOException {
+    void load(LaterChanges in, long untilMicros) throws IOException {
         ChangeReader.Frame frame = in.next();
         while (frame != null && frame.untilMicros() < untilMicros) {
             for (RowChange change : frame.changes()) {

@@ -1,6 +1,7 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.backup.RowChange;
+import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.Checksums;
@@ -40,7 +41,7 @@ final class ChangeReader implements AutoCloseable {
         this.backups = backups;
         position = from;
         int last = from.file();
-        for (Path path : BackupDirectory.list(ChangePosition.directory(backups))) {
+        for (Path path : BackupTargets.list(ChangePosition.directory(backups))) {
             ChangePosition start = ChangePosition.ofFile(path);
             if (start != null && start.isNeededFor(from)) {
                 last = Math.max(last, start.file());
@@ -52,29 +53,7 @@ final class ChangeReader implements AutoCloseable {
     /// Some changes, a change of users, or the end of a round.
     ///
     /// @param untilMicros all changes up to this log time were read; 0 if that is not known
-    record Frame(List<RowChange> changes, long untilMicros, @Nullable UsersChange users) {}
-
-    /// All users from a time on.
-    record UsersChange(long micros, SavedUsers users) {}
-
-    /// How far the changes after a position are complete, in log time.
-    ///
-    /// @param enoughMicros reads no further than necessary to see that they reach this time
-    /// @return 0 if there are none
-    static long until(Path backups, ChangePosition from, long enoughMicros) throws IOException {
-        try (ChangeReader in = new ChangeReader(backups, from)) {
-            return in.skipTo(enoughMicros);
-        }
-    }
-
-    /// The same from the present position.
-    long skipTo(long enoughMicros) throws IOException {
-        long until = 0;
-        for (Frame next = next(); next != null && until < enoughMicros; next = next()) {
-            until = Math.max(until, next.untilMicros());
-        }
-        return until;
-    }
+    record Frame(List<RowChange> changes, long untilMicros, SavedUsers.@Nullable Since users) {}
 
     /// The end of what was read.
     ChangePosition position() {
@@ -164,7 +143,7 @@ final class ChangeReader implements AutoCloseable {
                     new Frame(
                             List.of(),
                             0,
-                            new UsersChange(frame.i64(), SavedUsers.decode(frame.bytes())));
+                            new SavedUsers.Since(frame.i64(), SavedUsers.decode(frame.bytes())));
             default -> new Frame(RowChange.list(frame.rest()), 0, null);
         };
     }

@@ -1,8 +1,11 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.backup.RowChange;
+import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ChangesMissed;
+import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.Checksums;
@@ -19,8 +22,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Writes changes to a new sequence of files, as `docs/formats/changes.md` describes. One thread
-/// owns it.
+/// Writes changes to a sequence of files before cluster version 5, as `docs/formats/changes.md`
+/// describes. One thread owns it.
 final class ChangeWriter implements AutoCloseable {
     static final int MAGIC = 0x51434847;
     static final int VERSION = 2;
@@ -51,10 +54,10 @@ final class ChangeWriter implements AutoCloseable {
         }
         Instant time = Instant.now();
         while (Files.exists(
-                new ChangePosition(BackupWriter.NAME.format(time), 0, 0).path(backups))) {
+                new ChangePosition(BackupCatalog.NAME.format(time), 0, 0).path(backups))) {
             time = time.plusSeconds(1);
         }
-        position = new ChangePosition(BackupWriter.NAME.format(time), 0, 0);
+        position = new ChangePosition(BackupCatalog.NAME.format(time), 0, 0);
         file = create(position, 0);
     }
 
@@ -67,16 +70,7 @@ final class ChangeWriter implements AutoCloseable {
 
     /// Creates the directory for changes, unless it exists.
     static void createDirectory(Path backups) throws IOException {
-        Path directory = ChangePosition.directory(backups);
-        if (!Files.isDirectory(directory)) {
-            Files.createDirectories(backups);
-            // only its owner may read all values
-            Files.createDirectory(
-                    directory,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
-            BackupDirectory.force(backups);
-        }
+        new DirectoryStore(ChangePosition.directory(backups)).createFolder();
     }
 
     private ChangeWriter(Path backups, ChangePosition end) throws IOException {
@@ -99,7 +93,7 @@ final class ChangeWriter implements AutoCloseable {
     /// @return null if it has no round, or is damaged
     static @Nullable Resumed resume(Path backups, String sequence) throws IOException {
         List<ChangePosition> files =
-                BackupDirectory.list(ChangePosition.directory(backups)).stream()
+                BackupTargets.list(ChangePosition.directory(backups)).stream()
                         .map(ChangePosition::ofFile)
                         .filter(start -> start != null && start.sequence().equals(sequence))
                         .toList();
@@ -136,7 +130,7 @@ final class ChangeWriter implements AutoCloseable {
                                 PosixFilePermissions.fromString("rw-------")));
         try {
             write(created, new BytesWriter().i32(MAGIC).u8(VERSION).i64(before).finish());
-            BackupDirectory.force(ChangePosition.directory(backups));
+            DirectoryStore.force(ChangePosition.directory(backups));
             return created;
         } catch (IOException full) {
             created.close();
@@ -194,7 +188,7 @@ final class ChangeWriter implements AutoCloseable {
         if (ClusterFeature.CORRECTED_ROWS.isIn(clusterVersion)
                 && Files.exists(position.path(backups))
                 && !Files.exists(versionFile(backups))) {
-            BackupDirectory.write(versionFile(backups), "");
+            BackupTargets.write(versionFile(backups), "");
         }
     }
 
@@ -213,7 +207,7 @@ final class ChangeWriter implements AutoCloseable {
     }
 
     /// Stores all users after a change of one; durable with the next round.
-    void writeUsers(ChangeReader.UsersChange change) throws IOException {
+    void writeUsers(SavedUsers.Since change) throws IOException {
         append(
                 new BytesWriter()
                         .u8(USERS)

@@ -2,14 +2,17 @@ package dev.quorate.admin.backup;
 
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.backup.ArchiveClient;
+import dev.quorate.node.archive.ArchiveHost;
+import dev.quorate.node.archive.ArchivePlan;
+import dev.quorate.node.archive.ArchiveTiming;
+import dev.quorate.node.archive.BackupDriver;
+import dev.quorate.node.archive.BackupSchedule;
+import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.ClusterFeature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -18,24 +21,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Does this node's part of the cluster's archive and schedule of backups: follows their settings
-/// in group 0, and takes the jobs whose directories this node has. Thread-safe.
+/// in group 0, and runs what the cluster version needs. Thread-safe.
 final class ClusterDuties implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterDuties.class);
     private static final long LOOK_MILLIS = 1_000;
 
-    /// Starts the work.
-    interface Jobs {
-        /// Begins a backup, unless another job runs.
-        ///
-        /// @return whether it has begun
-        boolean backupIfIdle(Path target);
-
-        /// A sentence about a failure.
-        String sentence(Throwable failure, String directory);
-    }
-
     private final Quorate node;
-    private final Jobs jobs;
+    private final ArchiveHost host;
+    private final BackupDriver backups;
 
     /// Names the directory of this node's own archive, before cluster version 4.
     private final Path ownArchive;
@@ -44,75 +37,75 @@ final class ClusterDuties implements AutoCloseable {
 
     // a lock of its own, since changes wait for group 0 and readers must not
     private final Object changing = new Object();
-    private volatile @Nullable ChangeArchive archive;
-    private @Nullable DirectoryClaim scheduleClaim;
-    private String claimedSchedule = "";
-    private Instant tried = Instant.EPOCH;
+    private volatile @Nullable RunningArchive archive;
     private String failure = "";
 
-    ClusterDuties(Quorate node, Jobs jobs, Path home) throws IOException {
+    ClusterDuties(Quorate node, ArchiveHost host, Path home) throws IOException {
         this.node = node;
-        this.jobs = jobs;
+        this.host = host;
+        backups = new BackupDriver(host, ArchiveTiming.DEFAULT);
         ownArchive = home.resolve("archive");
         if (Files.exists(ownArchive)) {
-            archive =
-                    follow(Path.of(Files.readString(ownArchive).strip()), "", /* creates= */ false);
+            TargetAddress own = new TargetAddress(Files.readString(ownArchive).strip(), "");
+            archive = follow(new ArchivePlan(own, ""), /* creates= */ false);
         }
     }
 
     void start() {
+        backups.start();
         Thread.ofVirtual().name("quorate-backup-duties").start(this::run);
     }
 
     /// The archive that this node writes, or would take over; null for none.
-    @Nullable ChangeArchive archive() {
+    @Nullable RunningArchive archive() {
         return archive;
     }
 
-    /// The directory of the archive; null if there is none.
-    @Nullable Path archiveDirectory() {
-        ChangeArchive own = archive;
-        return own != null && own.id().isEmpty()
-                ? own.backups()
-                : node.settings()
-                        .get(ArchiveSettings.ARCHIVE)
-                        .lines()
-                        .findFirst()
-                        .map(Path::of)
-                        .orElse(null);
+    /// The location of the archive; null if there is none.
+    @Nullable TargetAddress archiveTarget() {
+        RunningArchive own = archive;
+        ArchivePlan plan = own != null && own.plan().id().isEmpty() ? own.plan() : plan();
+        return plan == null ? null : plan.target();
+    }
+
+    private @Nullable ArchivePlan plan() {
+        return ArchivePlan.in(node.settings().all().now());
     }
 
     @Nullable BackupSchedule schedule() {
-        return BackupSchedule.of(node.settings().get(ArchiveSettings.SCHEDULE));
+        return BackupSchedule.in(node.settings().all().now());
     }
 
-    private ChangeArchive follow(Path target, String id, boolean creates) {
-        return new ChangeArchive(
-                node,
-                target,
-                id,
-                creates,
-                () -> jobs.backupIfIdle(target),
-                thrown -> jobs.sentence(thrown, target.toString()));
+    private boolean hasSegments(ArchivePlan plan) {
+        return !plan.id().isEmpty() && ClusterFeature.ARCHIVE_SEGMENTS.isIn(node.version());
+    }
+
+    private RunningArchive follow(ArchivePlan plan, boolean creates) {
+        TargetAddress target = plan.target();
+        return hasSegments(plan)
+                ? new SegmentArchive(node, host, plan, creates)
+                : new ChangeArchive(
+                        node,
+                        Path.of(target.location()),
+                        plan.id(),
+                        creates,
+                        () -> host.backUp(target),
+                        thrown -> host.explain(thrown, target));
     }
 
     /// Begins the archive, or lets the present one create its directory again.
-    void startArchive(Path target) throws IOException {
+    void startArchive(TargetAddress target) throws IOException {
         synchronized (changing) {
-            ChangeArchive present = archive;
-            if (ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())
-                    && node.settings().get(ArchiveSettings.ARCHIVE).isEmpty()) {
+            RunningArchive present = archive;
+            if (ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version()) && plan() == null) {
                 share(target, /* creates= */ true);
             } else if (present == null && !ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())) {
-                BackupDirectory.write(ownArchive, target + "\n");
-                archive = follow(target, "", /* creates= */ true);
+                BackupTargets.write(ownArchive, target + "\n");
+                archive = follow(new ArchivePlan(target, ""), /* creates= */ true);
             } else {
                 followSetting();
                 present = archive;
-                if (present != null
-                        && (present.progress().isOn()
-                                || DirectoryClaim.isOffered(
-                                        ChangeArchive.claimFile(target), present.id()))) {
+                if (present != null && (present.progress().isOn() || present.isHere())) {
                     present.create();
                 } else {
                     // under a new id, so that a node with another disk at this path stops writing
@@ -122,34 +115,34 @@ final class ClusterDuties implements AutoCloseable {
         }
     }
 
-    private void share(Path target, boolean creates) throws IOException {
-        String id = UUID.randomUUID().toString();
-        node.settings().set(ArchiveSettings.ARCHIVE, target + "\n" + id);
+    private void share(TargetAddress target, boolean creates) throws IOException {
+        ArchivePlan plan = new ArchivePlan(target, UUID.randomUUID().toString());
+        node.settings().set(ArchiveSettings.ARCHIVE, plan.setting());
         endArchive();
         Files.deleteIfExists(ownArchive);
-        if (!creates && Files.isDirectory(ChangePosition.directory(target))) {
-            DirectoryClaim.offer(ChangeArchive.claimFile(target), id);
+        if (!creates && Files.isDirectory(ChangePosition.directory(Path.of(target.location())))) {
+            DirectoryClaim.offer(ChangeArchive.claimFile(Path.of(target.location())), plan.id());
         }
-        archive = follow(target, id, creates);
+        archive = follow(plan, creates);
     }
 
     /// Ends the archive for good.
     void stopArchive() throws IOException {
         synchronized (changing) {
-            boolean isShared = !node.settings().get(ArchiveSettings.ARCHIVE).isEmpty();
+            boolean isShared = plan() != null;
             if (isShared) {
                 node.settings().set(ArchiveSettings.ARCHIVE, "");
             }
             Files.deleteIfExists(ownArchive);
             endArchive();
             if (isShared) {
-                new ArchiveClient(node).endRecordings();
+                host.groups().endRecordings();
             }
         }
     }
 
     private void endArchive() {
-        ChangeArchive ending = archive;
+        RunningArchive ending = archive;
         archive = null;
         if (ending != null) {
             ending.close();
@@ -172,70 +165,37 @@ final class ClusterDuties implements AutoCloseable {
 
     private void look() {
         try {
-            ChangeArchive own = archive;
+            RunningArchive own = archive;
             if (own != null
-                    && own.id().isEmpty()
+                    && own.plan().id().isEmpty()
                     && ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())
-                    && node.settings().get(ArchiveSettings.ARCHIVE).isEmpty()) {
-                share(own.backups(), /* creates= */ false);
+                    && plan() == null) {
+                share(own.plan().target(), /* creates= */ false);
             }
             followSetting();
-            followSchedule();
             failure = "";
         } catch (IOException | RuntimeException later) {
             if (!failure.equals(later.toString())) {
-                LOG.warn(
-                        "The archive or schedule of backups is not followed: {}", later.toString());
+                LOG.warn("The archive of changes is not followed: {}", later.toString());
             }
             failure = later.toString();
         }
     }
 
     private void followSetting() throws IOException {
-        List<String> lines = node.settings().get(ArchiveSettings.ARCHIVE).lines().toList();
-        String id = lines.size() == 2 ? lines.getLast() : "";
-        ChangeArchive present = archive;
-        if (!id.equals(present == null ? "" : present.id())) {
-            boolean hasStopped = id.isEmpty() && present != null && present.progress().isOn();
+        ArchivePlan plan = plan();
+        RunningArchive present = archive;
+        boolean isUpgraded = plan != null && present instanceof ChangeArchive && hasSegments(plan);
+        if (isUpgraded
+                || !(plan == null ? "" : plan.id())
+                        .equals(present == null ? "" : present.plan().id())) {
+            boolean hasStopped = plan == null && present != null && present.progress().isOn();
             endArchive();
             Files.deleteIfExists(ownArchive);
-            archive =
-                    id.isEmpty()
-                            ? null
-                            : follow(Path.of(lines.getFirst()), id, /* creates= */ false);
+            archive = plan == null ? null : follow(plan, /* creates= */ false);
             if (hasStopped) {
-                new ArchiveClient(node).endRecordings(); // its last round may have begun them again
+                host.groups().endRecordings(); // its last round may have begun them again
             }
-        }
-    }
-
-    private void followSchedule() throws IOException {
-        BackupSchedule schedule = schedule();
-        if (schedule == null || !schedule.id().equals(claimedSchedule)) {
-            releaseSchedule();
-        }
-        if (schedule == null) {
-            return;
-        }
-        if (scheduleClaim == null) {
-            scheduleClaim = DirectoryClaim.take(schedule.claimFile(), schedule.id());
-            claimedSchedule = schedule.id();
-        }
-        Instant now = Instant.now();
-        if (scheduleClaim != null
-                && schedule.isDue(now, schedule.since(), tried)
-                && DirectoryClaim.isOffered(schedule.claimFile(), schedule.id())
-                && schedule.isDue(now, BackupTargets.latest(schedule.directory()), tried)
-                && jobs.backupIfIdle(schedule.directory())) {
-            tried = now;
-        }
-    }
-
-    private void releaseSchedule() throws IOException {
-        DirectoryClaim claim = scheduleClaim;
-        scheduleClaim = null;
-        if (claim != null) {
-            claim.close();
         }
     }
 
@@ -243,15 +203,9 @@ final class ClusterDuties implements AutoCloseable {
     @Override
     public void close() {
         closing.countDown();
+        backups.close();
         synchronized (changing) {
             endArchive();
-            try {
-                releaseSchedule();
-            } catch (IOException kept) {
-                LOG.warn(
-                        "The lock of the schedule of backups was not released: {}",
-                        kept.toString());
-            }
         }
     }
 }

@@ -7,8 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the node that does a job of the cluster in a directory: one that finds the job's id in a
-/// file there, and gets that file's lock. On a shared file system any node can take over.
+/// Chooses the node that writes the archive at cluster version 4: one that finds the archive's id
+/// in a file of the directory, and gets that file's lock. On a shared file system any node can take
+/// over.
 final class DirectoryClaim implements AutoCloseable {
     private final Path file;
     private final String id;
@@ -23,7 +24,7 @@ final class DirectoryClaim implements AutoCloseable {
     /// Marks the directory of a file as that of a job, unless it is already.
     static void offer(Path file, String id) throws IOException {
         if (!isOffered(file, id)) {
-            BackupDirectory.write(file, id + "\n");
+            BackupTargets.write(file, id + "\n");
         }
     }
 
@@ -48,7 +49,7 @@ final class DirectoryClaim implements AutoCloseable {
 
     /// Leaves lines for the next holder, durably.
     void note(String... lines) throws IOException {
-        BackupDirectory.write(file, id + "\n" + String.join("\n", lines) + "\n");
+        BackupTargets.write(file, id + "\n" + String.join("\n", lines) + "\n");
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.types.Bytes;
+import java.util.Iterator;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -37,6 +39,23 @@ final class JobCounters {
     void addBytes(long count) {
         requireWanted();
         bytes.addAndGet(count);
+    }
+
+    /// Adds the size of each piece when it is taken.
+    Iterator<Bytes> counting(Iterator<Bytes> pieces) {
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return pieces.hasNext();
+            }
+
+            @Override
+            public Bytes next() {
+                Bytes piece = pieces.next();
+                addBytes(piece.length());
+                return piece;
+            }
+        };
     }
 
     void keys(long count) {

@@ -1,13 +1,21 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.admin.files.FileTree;
+import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.archive.BackupDescription;
+import dev.quorate.node.archive.BackupDrafts;
+import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.objects.DirectoryStore;
+import dev.quorate.node.objects.ObjectStore;
 import dev.quorate.storage.LockFile;
+import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import org.slf4j.Logger;
@@ -18,9 +26,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The writer holds a file lock in the directory. A directory without a held lock was abandoned by
 /// a killed process, whichever node that was.
-final class UnfinishedBackup implements AutoCloseable {
+final class UnfinishedBackup implements BackupDrafts.Draft {
     private static final Logger LOG = LoggerFactory.getLogger(UnfinishedBackup.class);
-    private static final String PREFIX = ".unfinished-";
     private static final String LOCK = "lock";
     private static final int ATTEMPTS = 3;
 
@@ -40,7 +47,7 @@ final class UnfinishedBackup implements AutoCloseable {
         Files.createDirectories(parent);
         // until the lock is held, another node may take the directory for an abandoned one
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            Path root = Files.createTempDirectory(parent, PREFIX);
+            Path root = Files.createTempDirectory(parent, BackupCatalog.UNFINISHED);
             try {
                 LockFile lock = LockFile.tryLock(root, LOCK);
                 if (lock != null) {
@@ -59,18 +66,18 @@ final class UnfinishedBackup implements AutoCloseable {
 
     /// Whether some node is writing a backup in a directory.
     static boolean isWrittenIn(Path parent) throws IOException {
-        return BackupDirectory.list(parent).stream()
+        return BackupTargets.list(parent).stream()
                 .anyMatch(one -> isUnfinished(one) && !isAbandoned(one));
     }
 
     /// Whether a directory has a temporary name.
     static boolean isUnfinished(Path directory) {
-        return String.valueOf(directory.getFileName()).startsWith(PREFIX);
+        return String.valueOf(directory.getFileName()).startsWith(BackupCatalog.UNFINISHED);
     }
 
     /// The temporary directories that no process writes.
     static List<Path> abandoned(Path parent) throws IOException {
-        return BackupDirectory.list(parent).stream()
+        return BackupTargets.list(parent).stream()
                 .filter(one -> isUnfinished(one) && isAbandoned(one))
                 .toList();
     }
@@ -95,27 +102,47 @@ final class UnfinishedBackup implements AutoCloseable {
         }
     }
 
-    /// Deletes the files of an earlier attempt, and returns the place for new ones.
-    BackupDirectory emptied() throws IOException {
-        for (Path file : BackupDirectory.list(root)) {
-            if (!file.endsWith(LOCK)) {
-                Files.delete(file);
-            }
+    /// The temporary directory.
+    Path path() {
+        return root;
+    }
+
+    @Override
+    public void write(String name, Bytes content) throws IOException {
+        DirectoryStore.writeNew(root.resolve(name), content);
+    }
+
+    @Override
+    public boolean link(String name, StoredBackup earlier, String earlierName) {
+        if (!(earlier.files() instanceof DirectoryStore(Path directory))) {
+            return false;
         }
-        return new BackupDirectory(root);
+        try {
+            Path file = directory.resolve(earlierName);
+            // earlier releases wrote files that others can read
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+            Files.createLink(root.resolve(name), file);
+            return true;
+        } catch (IOException | UnsupportedOperationException unusable) {
+            // the file system has no links, or not so many for one file
+            return false;
+        }
     }
 
     /// Gives the complete backup its final name, durably.
-    Path publish() throws IOException {
+    @Override
+    public ObjectStore publish(Bytes description) throws IOException {
+        write(BackupDescription.FILE, description);
+        DirectoryStore.force(root);
         Instant time = begun;
-        while (Files.exists(parent.resolve(BackupWriter.NAME.format(time)))) {
+        while (Files.exists(parent.resolve(BackupCatalog.NAME.format(time)))) {
             time = time.plusSeconds(1);
         }
-        Path target = parent.resolve(BackupWriter.NAME.format(time));
+        Path target = parent.resolve(BackupCatalog.NAME.format(time));
         Files.move(root, target, StandardCopyOption.ATOMIC_MOVE);
         Files.delete(target.resolve(LOCK));
-        BackupDirectory.force(parent);
-        return target;
+        DirectoryStore.force(parent);
+        return new DirectoryStore(target);
     }
 
     /// Deletes the backup unless it was published.

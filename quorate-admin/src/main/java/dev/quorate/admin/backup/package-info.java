@@ -1,9 +1,9 @@
-/// Backups of the whole cluster to a directory, the archive of later changes beside them, and their
-/// way into a new cluster.
+/// Backups of the whole cluster to a directory or a bucket, the archive of later changes beside
+/// them, and their way into a new cluster.
 ///
 /// Start with [dev.quorate.admin.backup.BackupJobs]; the cut is made by
-/// [dev.quorate.node.WholeState]. The archive is written by `ChangeArchive`, see
-/// `docs/adr/0028-point-in-time-restore.md`.
+/// [dev.quorate.node.WholeState]. The archive is written by `SegmentArchive`, and before cluster
+/// version 5 by `ChangeArchive`; see `docs/adr/0092-archive-segments.md`.
 ///
 /// Together they give point-in-time recovery: base backups, and continuous archiving. The archive
 /// has changed rows, not log entries, so it can be restored into other groups.

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import dev.quorate.admin.backup.RestorePoint;
 import dev.quorate.node.config.Settings;
 import dev.quorate.node.config.TimeText;
+import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -127,15 +127,21 @@ public final class AdminRequests {
 
     /// Body of [AdminApi#BACKUP_TAKE], [AdminApi#ARCHIVE_START], [AdminApi#ARCHIVE_STOP].
     public record BackupTarget(
-            @Doc(value = "absolute path; for a backup, a new or empty directory", required = true)
+            @Doc(
+                            value =
+                                    "absolute path of a directory for backups, or"
+                                            + " `s3://bucket/prefix`",
+                            required = true)
                     @Nullable String directory,
             @Doc("How many backups remain in the directory after a successful one; all if absent.")
                     @Nullable Integer keep,
             @Doc("A duration such as `6h`: the cluster repeats the backup at this interval.")
-                    @Nullable String every) {
+                    @Nullable String every,
+            @Doc("Absolute path of the file with the keys that encrypt, on the nodes' machines.")
+                    @Nullable String keyFile) {
         /// A target without retention or schedule.
         public BackupTarget(@Nullable String directory) {
-            this(directory, null, null);
+            this(directory, null, null, null);
         }
 
         int kept() throws IOException {
@@ -153,20 +159,25 @@ public final class AdminRequests {
             return interval;
         }
 
-        Path path() throws IOException {
+        TargetAddress address() throws IOException {
             if (directory == null || directory.isBlank()) {
                 throw new IOException("\"directory\" is missing.");
             }
-            return Path.of(directory);
+            return TargetAddress.parse(directory, keyFile);
         }
     }
 
     /// Body of [AdminApi#RESTORE].
     public record RestoreSource(
-            @Doc(value = "absolute path of the backup", required = true) @Nullable String directory,
-            @Doc("A time as `quorate restore --at` takes it, or `latest`.") @Nullable String at) {
-        Path path() throws IOException {
-            return new BackupTarget(directory).path();
+            @Doc(value = "absolute path of the backup, or `s3://bucket/prefix`", required = true)
+                    @Nullable String directory,
+            @Doc("A time as `quorate restore --at` takes it, or `latest`.") @Nullable String at,
+            @Doc(
+                            "Absolute path of the file with the keys of an encrypted backup, on the"
+                                    + " node's machine.")
+                    @Nullable String keyFile) {
+        TargetAddress address() throws IOException {
+            return new BackupTarget(directory, null, null, keyFile).address();
         }
 
         RestorePoint point() throws IOException {

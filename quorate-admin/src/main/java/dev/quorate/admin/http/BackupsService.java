@@ -5,8 +5,8 @@ import dev.quorate.admin.backup.RestorePoint;
 import dev.quorate.admin.http.AdminRequests.BackupTarget;
 import dev.quorate.admin.http.AdminRequests.RestoreSource;
 import dev.quorate.admin.http.SecurityDocument.Done;
+import dev.quorate.node.objects.TargetAddress;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 
 /// Backups over HTTP. They are written and read by the node, on its own machine.
@@ -22,32 +22,32 @@ public final class BackupsService implements HttpService {
         AdminApi.BACKUPS.serve(rules, () -> jobs.progress());
         AdminApi.BACKUP_TAKE.serve(rules, (_, body) -> take(body, jobs::backup));
         AdminApi.ARCHIVE_START.serve(rules, (_, body) -> take(body, jobs::archive));
-        AdminApi.ARCHIVE_STOP.serve(rules, (_, body) -> stop(body.path()));
+        AdminApi.ARCHIVE_STOP.serve(rules, (_, body) -> stop(body.address()));
         AdminApi.BACKUP_CANCEL.serve(rules, (_, _) -> cancelBackup());
         AdminApi.RESTORE.serve(rules, (_, body) -> restore(body));
         AdminApi.RESTORE_CANCEL.serve(rules, (_, _) -> cancelRestore());
     }
 
     private interface Job {
-        void start(Path directory) throws IOException;
+        void start(TargetAddress directory) throws IOException;
     }
 
     private interface Backup {
-        void start(Path directory, int keep) throws IOException;
+        void start(TargetAddress directory, int keep) throws IOException;
     }
 
     private Done take(BackupTarget body, Backup backup) throws IOException {
         int keep = body.kept();
         Duration interval = body.interval();
         if (interval != null) {
-            jobs.schedule(body.path(), interval, keep);
+            jobs.schedule(body.address(), interval, keep);
         }
-        return start(body.path(), directory -> backup.start(directory, keep), "backup");
+        return start(body.address(), directory -> backup.start(directory, keep), "backup");
     }
 
     private Done restore(RestoreSource body) throws IOException {
         RestorePoint point = body.point();
-        return start(body.path(), directory -> jobs.restore(directory, point), "restore");
+        return start(body.address(), directory -> jobs.restore(directory, point), "restore");
     }
 
     private Done cancelBackup() {
@@ -62,7 +62,7 @@ public final class BackupsService implements HttpService {
                         + " FLUSHALL removes them.");
     }
 
-    private Done stop(Path directory) throws IOException {
+    private Done stop(TargetAddress directory) throws IOException {
 
         jobs.stopArchive(directory);
         return new Done(
@@ -71,7 +71,7 @@ public final class BackupsService implements HttpService {
                         + ".");
     }
 
-    private static Done start(Path directory, Job job, String kind) throws IOException {
+    private static Done start(TargetAddress directory, Job job, String kind) throws IOException {
 
         job.start(directory);
         return new Done("The " + kind + " has begun: " + directory + ".");

@@ -2,10 +2,12 @@ package dev.quorate.admin.http;
 
 import dev.quorate.admin.backup.BackupProgress;
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.BackupVerification;
 import dev.quorate.node.Quorate;
 import dev.quorate.types.NodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// The backup settings of the cluster, and the jobs of all nodes, over HTTP.
 public final class ClusterBackupsService implements HttpService {
@@ -15,10 +17,12 @@ public final class ClusterBackupsService implements HttpService {
     /// The document at `/v1/backups/cluster`. What is not set is empty.
     ///
     /// @param lastBackup time of the last complete backup, in ISO 8601
+    /// @param lastVerified the same for the last one that was read back intact
     /// @param scheduleInterval in ISO 8601
     /// @param unanswered nodes whose jobs are not known
     public record ClusterBackups(
             String lastBackup,
+            String lastVerified,
             String scheduleDirectory,
             String scheduleInterval,
             String archiveDirectory,
@@ -43,6 +47,7 @@ public final class ClusterBackupsService implements HttpService {
         Map<NodeId, BackupProgress> jobs = peers.read(members, AdminApi.BACKUPS);
         return new ClusterBackups(
                 line(ArchiveSettings.LAST_BACKUP, 0),
+                Objects.toString(BackupVerification.in(node.settings().all().now()).good(), ""),
                 line(ArchiveSettings.SCHEDULE, 0),
                 line(ArchiveSettings.SCHEDULE, 1),
                 line(ArchiveSettings.ARCHIVE, 0),

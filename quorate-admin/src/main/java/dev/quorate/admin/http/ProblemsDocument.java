@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.metadata.BackupVerification;
 import dev.quorate.node.health.HealthReport;
 import dev.quorate.node.health.HostFacts;
 import dev.quorate.node.health.Problem;
@@ -8,6 +9,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The problems of the whole cluster: the document at `/v1/problems`.
@@ -15,11 +18,14 @@ import org.jspecify.annotations.Nullable;
 /// @param problems the critical ones first
 /// @param nodesAsked number of nodes in the cluster
 /// @param nodes those that have answered, by id
+/// @param verifiedBackup time of the last backup that was read back intact, in ISO 8601; empty
+///   without one, and null from older releases
 public record ProblemsDocument(
         List<ListedProblem> problems,
         int nodesAsked,
         int nodesAnswered,
-        List<AnsweringNode> nodes) {
+        List<AnsweringNode> nodes,
+        @Nullable String verifiedBackup) {
     /// One problem.
     ///
     /// @param severity `critical` or `warning`
@@ -52,7 +58,7 @@ public record ProblemsDocument(
             HostFacts.@Nullable Resources resources) {}
 
     /// The document of a list.
-    public static ProblemsDocument of(ProblemList list) {
+    public static ProblemsDocument of(ProblemList list, Map<String, String> settings) {
         return new ProblemsDocument(
                 list.problems().stream().map(ProblemsDocument::listed).toList(),
                 list.nodes(),
@@ -60,7 +66,8 @@ public record ProblemsDocument(
                 list.reports().stream()
                         .map(ProblemsDocument::node)
                         .sorted(Comparator.comparingLong(AnsweringNode::id))
-                        .toList());
+                        .toList(),
+                Objects.toString(BackupVerification.in(settings).good(), ""));
     }
 
     private static ListedProblem listed(Problem problem) {

@@ -2,6 +2,7 @@ package dev.quorate.admin.metrics;
 
 import dev.quorate.admin.metrics.Metric.Kind;
 import dev.quorate.admin.metrics.Metric.Sample;
+import dev.quorate.metadata.BackupVerification;
 import dev.quorate.metadata.MetadataQuota;
 import dev.quorate.node.health.Problem;
 import java.util.ArrayList;
@@ -72,6 +73,20 @@ final class ProblemMetrics {
                                     + " one.",
                             from ->
                                     Optional.ofNullable(from.lastBackup()).stream()
+                                            .map(last -> Sample.of(last.getEpochSecond()))
+                                            .toList()),
+                    new Metric(
+                            "quorate_backup_last_verified_timestamp_seconds",
+                            Kind.GAUGE,
+                            List.of(),
+                            "Time of the cluster's last backup that was read back intact, as Unix"
+                                    + " time; absent without one.",
+                            from ->
+                                    Optional.ofNullable(
+                                                    BackupVerification.in(
+                                                                    from.metadata().settings())
+                                                            .good())
+                                            .stream()
                                             .map(last -> Sample.of(last.getEpochSecond()))
                                             .toList()));
 

@@ -1,5 +1,9 @@
 package dev.quorate.admin.backup;
 
+import static dev.quorate.admin.backup.BackupsOnDisk.backupsIn;
+import static dev.quorate.admin.backup.BackupsOnDisk.catalog;
+import static dev.quorate.admin.backup.BackupsOnDisk.report;
+import static dev.quorate.admin.backup.BackupsOnDisk.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -17,6 +21,7 @@ import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.StateRestore;
+import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
@@ -28,7 +33,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -63,7 +67,7 @@ class BackupJobsTest {
             assertThatThrownBy(() -> jobs.backup(Path.of("relative")))
                     .hasMessageContaining("absolute path");
         }
-        BackupDirectory files = new BackupDirectory(backup);
+        StoredBackup files = stored(backup);
         assertThat(files.verified().keys()).isEqualTo(50);
         assertThatThrownBy(() -> files.requireVersion(ClusterVersion.V4))
                 .hasMessageContaining("needs cluster version 5");
@@ -88,7 +92,7 @@ class BackupJobsTest {
         assertThatThrownBy(files::verified).hasMessageContaining(data + " is missing or damaged");
         Files.delete(data);
         assertThatThrownBy(files::verified).hasMessageContaining(data + " is missing or damaged");
-        assertThatThrownBy(() -> BackupDirectory.required(directory.resolve("none")))
+        assertThatThrownBy(() -> catalog(directory.resolve("none")).required())
                 .hasMessageContaining("contains no complete backup");
     }
 
@@ -122,8 +126,8 @@ class BackupJobsTest {
         assertThat(links).isEqualTo(dataFiles(second).size() - 1);
 
         // the damaged file belongs to the second backup, too, but not to the third
-        assertThatThrownBy(new BackupDirectory(second)::verified).hasMessageContaining("damaged");
-        assertThat(new BackupDirectory(third).verified().keys()).isEqualTo(52);
+        assertThatThrownBy(stored(second)::verified).hasMessageContaining("damaged");
+        assertThat(stored(third).verified().keys()).isEqualTo(52);
 
         FileTree.delete(first);
         FileTree.delete(second);
@@ -149,15 +153,12 @@ class BackupJobsTest {
         }
         try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data2"));
                 Quorate node = Quorate.startSingle(directory.resolve("node2"), machines)) {
-            BackupDirectory files = new BackupDirectory(latest(backup));
-            BackupDirectory.Content content = files.verified();
+            StoredBackup files = stored(latest(backup));
+            StoredBackup.Content content = files.verified();
             long number = StateRestore.of(node).begin(content.id(), _ -> {});
             VShardId loaded = vshard(Bytes.utf8("other"));
-            try (var in = files.open(content, loaded)) {
-                Bytes piece = in.next();
-                assertThat(piece).isNotNull();
-                StateRestore.of(node).load(number, loaded, List.of(piece), content.stampMicros());
-            }
+            Bytes piece = files.pieces(content, loaded).next();
+            StateRestore.of(node).load(number, loaded, List.of(piece), content.stampMicros());
             assertThat(exists(node, Bytes.utf8("other"))).isTrue();
             assertThatThrownBy(() -> StateRestore.of(node).begin("another", _ -> {}))
                     .hasMessageContaining("the restore of backup " + content.id());
@@ -177,21 +178,17 @@ class BackupJobsTest {
     void anUnfinishedBackupIsNeverListedAndIsDeletedUnlessItIsBeingWritten() throws Exception {
         Path killed = Files.createDirectory(directory.resolve(".unfinished-1"));
         try (UnfinishedBackup running = UnfinishedBackup.begin(directory)) {
-            BackupDirectory files = running.emptied();
-            files.complete(
-                    new BackupDirectory.Content("id", "cluster", 0, 0, "", Map.of()),
-                    ClusterVersion.V3);
-            files.requireVersion(ClusterVersion.V3);
-            assertThat(files.path().resolve("backup.properties")).content().contains("format=2");
-            assertThat(BackupDirectory.in(directory)).isEmpty();
+            running.write("backup.properties", Bytes.utf8("format=2\nkeys=0\nlog-time-micros=0\n"));
+            stored(running.path()).requireVersion(ClusterVersion.V3);
+            assertThat(backupsIn(directory)).isEmpty();
             assertThat(problems(directory))
                     .contains(killed + " is incomplete")
-                    .doesNotContain(files.path() + " ");
+                    .doesNotContain(running.path() + " ");
             assertThat(killed)
                     .as("a new file would make its writer's clean-up fail")
                     .isEmptyDirectory();
             UnfinishedBackup.deleteAbandoned(directory);
-            assertThat(BackupDirectory.list(directory)).containsExactly(files.path());
+            assertThat(BackupTargets.list(directory)).containsExactly(running.path());
         }
         assertThat(directory).isEmptyDirectory();
     }
@@ -207,7 +204,7 @@ class BackupJobsTest {
             set(node, KEYS.getFirst());
             Path damaged = backup(jobs(node), backups);
             Files.delete(damaged.resolve("SHA256SUMS"));
-            for (Path file : BackupDirectory.list(backup(jobs(node), backups))) {
+            for (Path file : BackupTargets.list(backup(jobs(node), backups))) {
                 assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                         .isEqualTo("rw-------");
             }
@@ -287,7 +284,7 @@ class BackupJobsTest {
     }
 
     private static String problems(Path backups) throws IOException {
-        return BackupReport.of(backups, new RestorePoint.LastBackup()).problems().toString();
+        return report(backups, new RestorePoint.LastBackup()).problems().toString();
     }
 
     private BackupJobs jobs(Quorate node) throws IOException {
@@ -301,15 +298,15 @@ class BackupJobsTest {
 
     /// Takes a backup, and returns its directory.
     private static Path backup(BackupJobs jobs, Path backups) throws IOException {
-        int before = BackupDirectory.in(backups).size();
+        int before = backupsIn(backups).size();
         jobs.backup(backups);
         assertThat(ended(jobs).state()).isEqualTo("done");
-        assertThat(BackupDirectory.in(backups)).hasSize(before + 1);
+        assertThat(backupsIn(backups)).hasSize(before + 1);
         return latest(backups);
     }
 
     private static Path latest(Path backups) throws IOException {
-        return BackupDirectory.in(backups).getLast().path();
+        return backupsIn(backups).getLast();
     }
 
     private static List<Path> dataFiles(Path backup) throws IOException {

@@ -1,5 +1,10 @@
 package dev.quorate.admin.backup;
 
+import static dev.quorate.admin.backup.BackupsOnDisk.backupsIn;
+import static dev.quorate.admin.backup.BackupsOnDisk.catalog;
+import static dev.quorate.admin.backup.BackupsOnDisk.report;
+import static dev.quorate.admin.backup.BackupsOnDisk.stored;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -17,12 +22,16 @@ import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.listener.resp.Reply;
+import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.BackupVerification;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.ArchiveClient;
 import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.node.backup.ReplicaFollower;
+import dev.quorate.node.health.Problem;
+import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
@@ -30,7 +39,6 @@ import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -88,6 +96,12 @@ class ChangeArchiveTest {
             gap = set(node, OTHER, "unrecorded");
             try (BackupJobs jobs = new BackupJobs(node, _ -> null, home)) {
                 awaitRestorable(jobs, Instant.now());
+                await("the hole is a problem")
+                        .atMost(LIMIT)
+                        .until(() ->
+                                node.health().problems().problems().stream()
+                                        .anyMatch(one -> one.kind() == Problem.Kind.ARCHIVE_HOLE));
+                assertThat(ArchiveHole.in(node.settings().all().now())).hasSize(1);
                 third = set(node, KEY, "third");
                 delete(node, OTHER);
                 awaitRestorable(jobs, Instant.now());
@@ -100,35 +114,32 @@ class ChangeArchiveTest {
                 assertThat(jobs.progress().archive().isOn()).as("it was stopped").isFalse();
             }
         }
-        assertThat(BackupDirectory.in(backups)).hasSize(2);
-        // a node that was killed has left an incomplete frame
-        try (var files = Files.list(backups.resolve("changes"))) {
-            for (Path file : files.filter(one -> ChangePosition.ofFile(one) != null).toList()) {
-                Files.write(file, new byte[] {1, 2, 3}, StandardOpenOption.APPEND);
-            }
-        }
+        assertThat(backupsIn(backups)).hasSize(2);
+        // a node that was killed has left an incomplete file
+        Files.write(backups.resolve("changes/.writing-1"), new byte[] {1, 2, 3});
 
         restored(backups, first, "first", null);
         restored(backups, second, "second", "value");
         restored(backups, third, "third", "unrecorded");
         List<ArchivedMoments.Span> spans = ArchivedMoments.in(backups);
         assertThat(spans).hasSize(2);
-        assertThat(BackupReport.of(backups, new RestorePoint.At(first)).problems()).isEmpty();
-        assertThat(BackupReport.of(backups, new RestorePoint.At(gap)).problems()).hasSize(1);
+        assertThat(report(backups, new RestorePoint.At(first)).problems()).isEmpty();
+        assertThat(report(backups, new RestorePoint.At(gap)).problems()).hasSize(1);
         for (Instant other : List.of(first.minusSeconds(99), gap, third.plusSeconds(99))) {
-            assertThatThrownBy(() -> ArchivedMoments.backupFor(backups, other))
+            assertThatThrownBy(() -> ArchivedMoments.backupFor(catalog(backups), other))
                     .hasMessage(
                             "%s cannot be restored: choose a moment from %s, or %s"
                                     .formatted(other, spans.getFirst(), spans.getLast()));
         }
         for (ArchivedMoments.Span span : spans) {
-            ArchivedMoments.backupFor(backups, span.from());
-            ArchivedMoments.backupFor(backups, span.to());
+            ArchivedMoments.backupFor(catalog(backups), span.from());
+            ArchivedMoments.backupFor(catalog(backups), span.to());
         }
         // as in the name of the first backup
         Instant named = spans.getFirst().from().truncatedTo(ChronoUnit.SECONDS);
-        assertThat(ArchivedMoments.meantBy(backups, named)).isEqualTo(spans.getFirst().from());
-        assertThat(BackupReport.of(backups, new RestorePoint.At(named)).problems()).isEmpty();
+        assertThat(ArchivedMoments.meantBy(catalog(backups), named))
+                .isEqualTo(spans.getFirst().from());
+        assertThat(report(backups, new RestorePoint.At(named)).problems()).isEmpty();
     }
 
     @Test
@@ -154,10 +165,9 @@ class ChangeArchiveTest {
             awaitRestorable(jobs, Instant.now());
         }
 
-        assertThat(BackupDirectory.in(backups)).as("there was no gap").hasSize(1);
+        assertThat(backupsIn(backups)).as("there was no gap").hasSize(1);
         List<RowChange> changes = new ArrayList<>();
-        try (ChangeReader in =
-                ArchivedMoments.changesAfter(BackupDirectory.in(backups).getFirst())) {
+        try (LaterChanges in = LaterChanges.required(stored(backupsIn(backups).getFirst()))) {
             for (var frame = in.next(); frame != null; frame = in.next()) {
                 changes.addAll(frame.changes());
             }
@@ -188,13 +198,13 @@ class ChangeArchiveTest {
             awaitRestorable(jobs, Instant.now());
             assertThat(jobs.progress().archive().problem()).isEmpty();
 
-            Path backup = BackupDirectory.in(backups).getFirst().path();
+            Path backup = backupsIn(backups).getFirst();
             try (var files = Files.list(backups.resolve("changes"))) {
                 for (Path file : files.toList()) {
                     Files.delete(file);
                 }
             }
-            assertThatThrownBy(() -> ArchivedMoments.backupFor(backups, Instant.now()))
+            assertThatThrownBy(() -> ArchivedMoments.backupFor(catalog(backups), Instant.now()))
                     .hasMessageContaining("no archived changes that can be read");
             assertThat(ArchivedMoments.in(backup)).isEmpty();
             Files.move(backups, directory.resolve("unmounted"));
@@ -283,7 +293,7 @@ class ChangeArchiveTest {
         try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
                 Quorate node = Quorate.startSingle(directory.resolve("node"), machines);
                 BackupJobs jobs = new BackupJobs(node, _ -> null, directory)) {
-            jobs.schedule(backups, Duration.ofSeconds(1), 2);
+            jobs.schedule(TargetAddress.of(backups), Duration.ofSeconds(1), 2);
             await("the first backup is deleted")
                     .atMost(LIMIT)
                     .until(() -> jobs.progress().sentence().contains("Older backups deleted: 1"));
@@ -292,8 +302,8 @@ class ChangeArchiveTest {
             assertThat(node.settings().get(ArchiveSettings.LAST_BACKUP)).isNotEmpty();
             assertThat(node.settings().get(ArchiveSettings.SCHEDULE)).isEmpty();
         }
-        assertThat(BackupDirectory.in(backups)).hasSize(2);
-        assertThat(BackupReport.of(backups, new RestorePoint.LastBackup()).problems()).isEmpty();
+        assertThat(backupsIn(backups)).hasSize(2);
+        assertThat(report(backups, new RestorePoint.LastBackup()).problems()).isEmpty();
     }
 
     @Test
@@ -342,9 +352,112 @@ class ChangeArchiveTest {
                     .atMost(LIMIT)
                     .until(() -> !archive.progress().isOn() || archive.position() != null);
 
-            assertThat(BackupDirectory.list(ChangePosition.directory(backups)))
+            assertThat(BackupTargets.list(ChangePosition.directory(backups)))
                     .allMatch(file -> ChangePosition.ofFile(file) == null);
         }
+    }
+
+    @Test
+    void anEncryptedArchiveIsRestoredAcrossAChangeOfItsKey() throws Exception {
+        Path backups = directory.resolve("backups");
+        Path keys = Files.writeString(directory.resolve("keys"), "1".repeat(64));
+        TargetAddress target = new TargetAddress(backups.toString(), keys.toString());
+        Instant moment;
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
+                Quorate node = Quorate.startSingle(directory.resolve("node"), machines);
+                BackupJobs jobs = new BackupJobs(node, _ -> null, directory)) {
+            node.settings().set("redis.user.app", "secret hash");
+            set(node, OTHER, "secret before");
+            jobs.backup(backups);
+            assertThat(ended(jobs).state()).isEqualTo("done");
+            Path plain = Files.move(backupsIn(backups).getFirst(), directory.resolve("plain"));
+            jobs.restore(
+                    new TargetAddress(plain.toString(), keys.toString()),
+                    new RestorePoint.LastBackup());
+            assertThat(ended(jobs).sentence()).contains("is not encrypted");
+
+            jobs.archive(target, 0);
+            assertThat(ended(jobs).state()).isEqualTo("done");
+            assertThatThrownBy(() -> jobs.backup(backups))
+                    .hasMessageContaining("with --key-file " + keys);
+            await("the backup is read back")
+                    .atMost(LIMIT)
+                    .until(() -> BackupVerification.in(node.settings().all().now()).good() != null);
+            BackupTargets.write(keys, "2".repeat(64) + "\n" + "1".repeat(64));
+            moment = set(node, KEY, "secret after");
+            awaitRestorable(jobs, moment);
+        }
+        try (Stream<Path> files = Files.walk(backups)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                assertThat(new String(Files.readAllBytes(file), UTF_8)).doesNotContain("secret");
+            }
+        }
+        Path onlyNew = Files.writeString(directory.resolve("new"), "2".repeat(64));
+        assertThat(report(backups, new RestorePoint.LastBackup()).problems())
+                .singleElement()
+                .asString()
+                .contains("--key-file");
+        assertThat(BackupReport.of(target, new RestorePoint.At(moment)).problems()).isEmpty();
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data2"));
+                Quorate node = Quorate.startSingle(directory.resolve("node2"), machines);
+                BackupJobs jobs = new BackupJobs(node, _ -> null, directory.resolve("node2"))) {
+            jobs.restore(
+                    new TargetAddress(backups.toString(), onlyNew.toString()),
+                    new RestorePoint.At(moment));
+            assertThat(ended(jobs).sentence())
+                    .contains("is encrypted with the key", onlyNew + " has only");
+            jobs.restore(target, new RestorePoint.At(moment));
+            assertThat(ended(jobs).state()).isEqualTo("done");
+            assertThat(get(node, KEY)).isEqualTo("secret after");
+            assertThat(get(node, OTHER)).isEqualTo("secret before");
+        }
+        Path description = backupsIn(backups).getFirst().resolve("backup.properties");
+        Files.writeString(
+                description,
+                Files.readString(description)
+                        .replaceAll("(?m)^keys=1\n([^$]*)description.*", "keys=2\n$1"));
+        assertThat(BackupReport.of(target, new RestorePoint.LastBackup()).problems().toString())
+                .contains("SHA256SUMS is damaged");
+    }
+
+    @Test
+    void theFilesOfClusterVersion4ContinueInSegmentsWithoutAHole() throws Exception {
+        Path backups = Files.createDirectories(directory.resolve("backups"));
+        Instant early;
+        Instant between;
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
+                Quorate node = Quorate.startSingle(directory.resolve("node"), machines)) {
+            node.settings().set("redis.user.app", "early");
+            node.settings().set(ArchiveSettings.ARCHIVE, backups + "\nid");
+            try (ChangeArchive old =
+                    new ChangeArchive(
+                            node,
+                            backups,
+                            "id",
+                            /* creates= */ true,
+                            () -> {},
+                            Exception::toString)) {
+                old.awaitStart();
+                new BackupWriter(node, new JobCounters(), old)
+                        .write(catalog(backups), new DirectoryDrafts(backups));
+                early = set(node, KEY, "early");
+                await("it is archived")
+                        .atMost(LIMIT)
+                        .until(() ->
+                                ArchivedMoments.in(backups).stream()
+                                        .anyMatch(span -> span.to().isAfter(early)));
+                node.settings().set("redis.user.app", "between");
+                String before = old.start();
+                await("another round").atMost(LIMIT).until(() -> !old.start().equals(before));
+            }
+            between = set(node, KEY, "between");
+            try (BackupJobs jobs = new BackupJobs(node, _ -> null, directory)) {
+                awaitRestorable(jobs, Instant.now());
+            }
+        }
+        assertThat(ArchivedMoments.in(backups)).hasSize(1);
+        restored(backups, early, "early", null);
+        restored(backups, between, "between", null);
     }
 
     /// The value of a string's row, which is a number.

@@ -51,19 +51,17 @@ class ChangeFilesTest {
         assertThat(read(start)).isEqualTo(ROUNDS * CHANGES);
         assertThat(read(middle)).isEqualTo((ROUNDS - 5) * CHANGES);
         assertThat(read(end)).isZero();
-        assertThat(ChangeReader.until(directory, start, Long.MAX_VALUE)).isEqualTo(110);
-        assertThat(ChangeReader.until(directory, start, 45)).isEqualTo(50);
+        assertThat(until(start, Long.MAX_VALUE)).isEqualTo(110);
+        assertThat(until(start, 45)).isEqualTo(50);
 
         Path file = middle.path(directory);
         byte[] content = Files.readAllBytes(file);
         content[Math.toIntExact(middle.offset()) - 5] ^= 1;
         Files.write(file, content);
-        assertThat(ChangeReader.until(directory, start, Long.MAX_VALUE))
-                .as("round 5 is damaged")
-                .isEqualTo(50);
-        assertThat(ChangeReader.until(directory, middle, Long.MAX_VALUE)).isEqualTo(110);
+        assertThat(until(start, Long.MAX_VALUE)).as("round 5 is damaged").isEqualTo(50);
+        assertThat(until(middle, Long.MAX_VALUE)).isEqualTo(110);
         Files.delete(end.path(directory));
-        assertThat(ChangeReader.until(directory, middle, Long.MAX_VALUE)).isLessThan(110);
+        assertThat(until(middle, Long.MAX_VALUE)).isLessThan(110);
     }
 
     @Test
@@ -78,13 +76,13 @@ class ChangeFilesTest {
             }
         }
         ChangePosition start = positions.getFirst();
-        assertThat(ChangeReader.until(directory, start, Long.MAX_VALUE)).isEqualTo(until);
+        assertThat(until(start, Long.MAX_VALUE)).isEqualTo(until);
 
         ChangePosition cut = positions.get(positions.size() - 2);
         try (FileChannel file = FileChannel.open(cut.path(directory), StandardOpenOption.WRITE)) {
             file.truncate(cut.offset());
         }
-        assertThat(ChangeReader.until(directory, start, Long.MAX_VALUE)).isEqualTo(until - 2);
+        assertThat(until(start, Long.MAX_VALUE)).isEqualTo(until - 2);
     }
 
     @Test
@@ -117,9 +115,23 @@ class ChangeFilesTest {
         assertThat(damage(start)).isEqualTo(start.nextFile().path(directory) + " is missing");
     }
 
+    private long until(ChangePosition from, long enoughMicros) throws IOException {
+        try (ChangeReader in = new ChangeReader(directory, from)) {
+            return skipTo(in, enoughMicros);
+        }
+    }
+
+    private static long skipTo(ChangeReader in, long enoughMicros) throws IOException {
+        long until = 0;
+        for (var next = in.next(); next != null && until < enoughMicros; next = in.next()) {
+            until = Math.max(until, next.untilMicros());
+        }
+        return until;
+    }
+
     private String damage(ChangePosition from) throws IOException {
         try (ChangeReader in = new ChangeReader(directory, from)) {
-            in.skipTo(Long.MAX_VALUE);
+            skipTo(in, Long.MAX_VALUE);
             return in.damage();
         }
     }

@@ -504,7 +504,7 @@ class AdminServerTest {
     private static final class FixedViews implements AdminRoutes.Views {
         @Override
         public ProblemsDocument problems() {
-            return new ProblemsDocument(List.of(), 1, 1, List.of());
+            return new ProblemsDocument(List.of(), 1, 1, List.of(), "");
         }
 
         @Override

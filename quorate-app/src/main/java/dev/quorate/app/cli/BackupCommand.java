@@ -1,6 +1,7 @@
 package dev.quorate.app.cli;
 
 import dev.quorate.admin.backup.BackupProgress;
+import dev.quorate.admin.files.FileErrors;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
@@ -11,10 +12,11 @@ import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.ProgressBar;
 import dev.quorate.app.output.ProgressBar.Progress;
+import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +47,17 @@ public final class BackupCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "DIRECTORY",
             arity = "0..1",
-            description = "A directory for backups. Only --cancel needs none.")
-    private Path target = Path.of("");
+            description =
+                    "A directory for backups, or s3://BUCKET/PREFIX. Only --cancel needs none.")
+    private String target = "";
+
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            description =
+                    "Encrypts with the first key in this file, which every node that writes needs"
+                            + " at this path. `openssl rand -hex 32` makes a key.")
+    private @Nullable String keyFile;
 
     @Option(names = "--cancel", description = "Ends the backup that any node is writing.")
     private boolean cancels;
@@ -84,8 +95,14 @@ public final class BackupCommand implements Callable<Integer> {
             return cancel(options, AdminApi.BACKUP_CANCEL);
         }
         requireDirectory(spec);
-        String path = absolute(target);
-        BackupTarget body = new BackupTarget(path, keep, every == null ? null : every.toString());
+        TargetAddress address = address(spec, target, keyFile);
+        String path = address.location();
+        BackupTarget body =
+                new BackupTarget(
+                        path,
+                        keep,
+                        every == null ? null : every.toString(),
+                        keyFile == null ? null : address.keyFile());
         if (stops) {
 
             Done done =
@@ -111,8 +128,20 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    static String absolute(Path directory) {
-        return directory.toAbsolutePath().normalize().toString();
+    /// The location and the key file as the node needs them.
+    static TargetAddress address(CommandSpec spec, String location, @Nullable String keyFile) {
+        try {
+            if (keyFile != null && keyFile.isBlank()) {
+                throw new IllegalArgumentException(
+                        "--key-file is empty: name a file, or leave the option out.");
+            }
+            return TargetAddress.parse(location, keyFile).absolute();
+        } catch (IllegalArgumentException invalid) {
+            String cause =
+                    Objects.requireNonNullElse(
+                            FileErrors.sentence(invalid), String.valueOf(invalid.getMessage()));
+            throw new ParameterException(spec.commandLine(), cause, invalid);
+        }
     }
 
     /// Starts a job on the first node that answers, and waits for its end.
@@ -142,8 +171,8 @@ public final class BackupCommand implements Callable<Integer> {
             }
             if (!progress.directory().equals(path)) {
                 throw new CommandFailure(
-                        "The node has restarted meanwhile, so that the work was not completed."
-                                + " Repeat it.");
+                        "The node has restarted meanwhile, or has begun another job, so the result"
+                                + " is not known. Repeat the command.");
             }
             if (progress.state().equals("failed")) {
                 throw new CommandFailure(progress.sentence());

@@ -6,11 +6,12 @@ import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminRequests.RestoreSource;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.node.config.TimeText;
+import dev.quorate.node.objects.TargetAddress;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -35,8 +36,14 @@ public final class RestoreCommand implements Callable<Integer> {
             arity = "0..1",
             description =
                     "A backup, or a directory for backups of which the latest one is taken; on the"
-                            + " machine of the node that is asked.")
-    private Path source = Path.of("");
+                            + " machine of the node that is asked, or s3://BUCKET/PREFIX.")
+    private String source = "";
+
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            description = "The keys of encrypted backups, on the same machine.")
+    private @Nullable String keyFile;
 
     @Option(
             names = "--cancel",
@@ -82,8 +89,9 @@ public final class RestoreCommand implements Callable<Integer> {
             return BackupCommand.cancel(options, AdminApi.RESTORE_CANCEL);
         }
         BackupCommand.requireDirectory(spec);
+        TargetAddress address = BackupCommand.address(spec, source, keyFile);
         if (onlyVerifies) {
-            verify();
+            verify(TargetAddress.parse(source, keyFile));
             return 0;
         }
         String time =
@@ -92,12 +100,14 @@ public final class RestoreCommand implements Callable<Integer> {
                     case RestorePoint.Latest _ -> RestorePoint.LATEST;
                     case RestorePoint.At(Instant moment) -> moment.toString();
                 };
-        String path = BackupCommand.absolute(source);
-        return BackupCommand.run(options, AdminApi.RESTORE, new RestoreSource(path, time), path);
+        RestoreSource body =
+                new RestoreSource(
+                        address.location(), time, keyFile == null ? null : address.keyFile());
+        return BackupCommand.run(options, AdminApi.RESTORE, body, address.location());
     }
 
-    private void verify() throws IOException {
-        BackupReport report = BackupReport.of(source, point);
+    private void verify(TargetAddress address) throws IOException {
+        BackupReport report = BackupReport.of(address, point);
         options.print(
                 report.intact(),
                 report.lines().stream().map(line -> line + "\n").collect(Collectors.joining()));

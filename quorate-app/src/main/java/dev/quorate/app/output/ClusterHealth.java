@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -21,14 +22,16 @@ import java.util.stream.Stream;
 /// @param unchecked ids of nodes without a report: of these, only what others see is known
 /// @param details the problems with kind, severity, time and remedy; without those of older nodes
 ///   and of addresses that do not answer
+/// @param verifiedBackup time of the last backup that was read back intact; empty without one
 public record ClusterHealth(
         List<AnsweringNode> nodes,
         List<String> problems,
         List<Long> unchecked,
-        List<ListedProblem> details) {
+        List<ListedProblem> details,
+        String verifiedBackup) {
     /// No nodes and no problems.
     public static final ClusterHealth EMPTY =
-            new ClusterHealth(List.of(), List.of(), List.of(), List.of());
+            new ClusterHealth(List.of(), List.of(), List.of(), List.of(), "");
 
     public ClusterHealth {
         nodes = List.copyOf(nodes);
@@ -61,7 +64,8 @@ public record ClusterHealth(
                                 details.stream(),
                                 list.problems().stream()
                                         .filter(one -> !problems.contains(one.sentence())))
-                        .toList());
+                        .toList(),
+                Objects.requireNonNullElse(list.verifiedBackup(), verifiedBackup));
     }
 
     /// Adds problems that have only a sentence.
@@ -70,7 +74,8 @@ public record ClusterHealth(
                 nodes,
                 Stream.concat(errors.stream(), problems.stream()).distinct().toList(),
                 unchecked,
-                details);
+                details,
+                verifiedBackup);
     }
 
     private String describe(String sentence) {
@@ -128,6 +133,12 @@ public record ClusterHealth(
                             Long.toString(node.leads())));
         }
         StringBuilder text = new StringBuilder(SecurityTables.table(rows)).append('\n');
+        if (!verifiedBackup.isEmpty()) {
+            Duration age = Duration.between(Instant.parse(verifiedBackup), Instant.now());
+            text.append(
+                    "Last verified backup: %s, %d h %d min old.%n"
+                            .formatted(verifiedBackup, age.toHours(), age.toMinutesPart()));
+        }
         if (problems.isEmpty()) {
             text.append("No problems found.\n");
         }

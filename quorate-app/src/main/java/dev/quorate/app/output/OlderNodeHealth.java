@@ -75,7 +75,7 @@ public final class OlderNodeHealth {
         nodes.forEach(node -> addResources(node, now, problems));
         addBuilds(nodes, problems);
         nodes.forEach(node -> others.remove(node.id()));
-        return new ClusterHealth(nodes, List.copyOf(problems), List.copyOf(others), List.of());
+        return new ClusterHealth(nodes, List.copyOf(problems), List.copyOf(others), List.of(), "");
     }
 
     private static boolean isDown(NodeReport.Node node) {

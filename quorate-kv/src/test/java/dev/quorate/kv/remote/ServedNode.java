@@ -156,7 +156,7 @@ final class ServedNode implements AfterEachCallback {
                 KvServer.start(
                         withVersion(node, version),
                         options,
-                        new RemoteCalls(own.data(), coordination, own.logMicros()));
+                        new RemoteCalls(own.data(), coordination, own.feed(), own.logMicros()));
         open.push(server);
         return server;
     }

@@ -1,15 +1,20 @@
 package dev.quorate.node.health;
 
+import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.BackupVerification;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.node.health.Problem.Kind;
 import dev.quorate.types.VShardSet;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The problems of backups, restores and the archive. Pure.
@@ -50,6 +55,8 @@ public final class BackupProblems {
                             .closing(VShardSet.ALL));
         }
         addArchive(evidence, all);
+        addHoles(evidence.metadata(), all);
+        addVerification(settings, all);
         Instant last = lastBackup(settings);
         for (HealthReport report : evidence.reports()) {
             Instant failed = evidence.ago(report.millisOf(Symptoms.Kind.BACKUP_FAILED, 0));
@@ -96,7 +103,8 @@ public final class BackupProblems {
                                                                         + ended(
                                                                                 jobs
                                                                                         .archiveProblem())),
-                                        "Check the archive's directory and that node's log.")
+                                        "Check the archive's directory or bucket, its key file, and"
+                                                + " that node's log.")
                                 .criticalIf(lags)
                                 .begunAt(evidence.now().minusSeconds(jobs.archiveLagSeconds())));
             }
@@ -121,6 +129,59 @@ public final class BackupProblems {
                             "No node writes the archive in " + directory + ".",
                             "Make the directory writable on a running node, or end the archive with"
                                     + " `quorate backup --stop`."));
+        }
+    }
+
+    private static void addHoles(MetadataView view, List<Problem> all) {
+        for (ArchiveHole hole :
+                ArchiveSettings.isOn(view)
+                        ? ArchiveHole.in(view.settings())
+                        : List.<ArchiveHole>of()) {
+            boolean isOpen = hole.untilMicros() == ArchiveHole.OPEN;
+            Instant from = Instant.EPOCH.plus(hole.afterMicros(), ChronoUnit.MICROS);
+            all.add(
+                    Kind.ARCHIVE_HOLE
+                            .warning(
+                                    "cluster",
+                                    "The moments from %s to %s cannot be restored: %s"
+                                            .formatted(
+                                                    from,
+                                                    isOpen
+                                                            ? "the next backup"
+                                                            : Instant.EPOCH.plus(
+                                                                    hole.untilMicros(),
+                                                                    ChronoUnit.MICROS),
+                                                    ended(hole.cause())),
+                                    isOpen
+                                            ? "The cluster takes that backup; if it fails, run"
+                                                    + " `quorate backup`."
+                                            : "This ends when the backups before that range are"
+                                                    + " deleted, by --keep or by hand.")
+                            .criticalIf(isOpen)
+                            .begunAt(from));
+        }
+    }
+
+    private static void addVerification(Map<String, String> settings, List<Problem> all) {
+        BackupVerification last = BackupVerification.in(settings);
+        boolean isVerified =
+                Stream.of(ArchiveSettings.SCHEDULE, ArchiveSettings.ARCHIVE)
+                        .anyMatch(name -> !settings.getOrDefault(name, "").isEmpty());
+        if (isVerified && !last.problem().isEmpty()) {
+            boolean isDamaged = last.state() == BackupVerification.State.DAMAGED;
+            all.add(
+                    Kind.BACKUP_UNVERIFIED
+                            .warning(
+                                    "cluster",
+                                    "The newest backup could not be read back: "
+                                            + ended(last.problem()),
+                                    isDamaged
+                                            ? "Check the disk or the bucket, and run `quorate"
+                                                    + " backup` again."
+                                            : "Remove the cause; the cluster tries again within"
+                                                    + " five minutes.")
+                            .criticalIf(isDamaged)
+                            .begunAt(Instant.EPOCH.plus(last.triedMicros(), ChronoUnit.MICROS)));
         }
     }
 

@@ -47,7 +47,9 @@ public record Problem(
         QUOTA_LOW,
         DISK_HANGS,
         REPLICA_BEHIND,
-        DISK_FULL;
+        DISK_FULL,
+        ARCHIVE_HOLE,
+        BACKUP_UNVERIFIED;
 
         /// Such as `node-down`.
         public String label() {

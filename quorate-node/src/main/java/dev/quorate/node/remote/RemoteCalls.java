@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param logMicros the node's estimate of log time
 public record RemoteCalls(
-        RemoteData data, RemoteCoordination coordination, LongSupplier logMicros) {
+        RemoteData data, RemoteCoordination coordination, RemoteFeed feed, LongSupplier logMicros) {
     /// Creates the calls of a node; all ports of a listener share them.
     ///
     /// @return null if the cluster is no node
@@ -22,6 +22,7 @@ public record RemoteCalls(
                 : new RemoteCalls(
                         new RemoteData(parts),
                         new ServedCoordination(parts),
+                        new RemoteFeed(parts),
                         parts.zero()::nowMicros);
     }
 }

@@ -38,6 +38,7 @@ export async function backupsPage(cluster) {
     problems.length > 0 && problemList({problems}),
     halfCard('schedule', 'Full backups', facts([
       ['Last complete', all.last_backup ? `${time(all.last_backup)}, ${age(all.last_backup)} ago` : 'none recorded'],
+      ['Last verified', all.last_verified ? `${time(all.last_verified)}, ${age(all.last_verified)} ago` : 'none'],
       ['Schedule', all.schedule_interval ? `every ${interval(all.schedule_interval)}` : 'none'],
       ['Directory', all.schedule_directory || NONE],
     ])),

@@ -1,4 +1,4 @@
-package dev.quorate.admin.backup;
+package dev.quorate.node.archive;
 
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;

@@ -1,4 +1,4 @@
-package dev.quorate.admin.backup;
+package dev.quorate.node.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

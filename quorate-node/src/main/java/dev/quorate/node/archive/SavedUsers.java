@@ -1,4 +1,4 @@
-package dev.quorate.admin.backup;
+package dev.quorate.node.archive;
 
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.node.backup.BackupFailed;
@@ -17,13 +17,16 @@ import java.util.TreeMap;
 /// tokens.
 ///
 /// @param settings the cluster settings that define them
-record SavedUsers(SortedMap<String, String> settings) {
+public record SavedUsers(SortedMap<String, String> settings) {
+    /// All users from a time on.
+    public record Since(long micros, SavedUsers users) {}
+
     private static final Duration CONFIRM = Duration.ofSeconds(3);
 
     /// The present users of a cluster.
     ///
     /// @throws BackupFailed if this node may have old ones
-    static SavedUsers confirmed(SharedSettings cluster) {
+    public static SavedUsers confirmed(SharedSettings cluster) {
         if (!cluster.confirm(CONFIRM)) {
             throw new BackupFailed(
                     "group 0 does not confirm this node's users: take the backup on another node");
@@ -32,7 +35,7 @@ record SavedUsers(SortedMap<String, String> settings) {
     }
 
     /// The users among the settings of a cluster.
-    static SavedUsers of(Map<String, String> all) {
+    public static SavedUsers of(Map<String, String> all) {
         SortedMap<String, String> users = new TreeMap<>();
         all.forEach((name, value) -> {
             boolean isUser =
@@ -45,7 +48,8 @@ record SavedUsers(SortedMap<String, String> settings) {
         return new SavedUsers(users);
     }
 
-    static SavedUsers decode(Bytes encoded) {
+    /// Decodes what [#encode] wrote.
+    public static SavedUsers decode(Bytes encoded) {
         Map<String, String> users = new TreeMap<>();
         BytesReader in = new BytesReader(encoded);
         while (in.hasMore()) {
@@ -54,7 +58,8 @@ record SavedUsers(SortedMap<String, String> settings) {
         return of(users);
     }
 
-    Bytes encode() {
+    /// Encodes the users.
+    public Bytes encode() {
         BytesWriter out = new BytesWriter();
         settings.forEach((name, value) -> out.bytes(Bytes.utf8(name)).bytes(Bytes.utf8(value)));
         return out.finish();
@@ -65,7 +70,7 @@ record SavedUsers(SortedMap<String, String> settings) {
     ///
     /// @param restore the number of the restore
     /// @return sentences for the operator, each after a space
-    String restoreInto(SharedSettings cluster, long restore) {
+    public String restoreInto(SharedSettings cluster, long restore) {
         if (settings.isEmpty()) {
             return "";
         }

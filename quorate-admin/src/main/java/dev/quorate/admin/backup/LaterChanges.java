@@ -1,0 +1,143 @@
+package dev.quorate.admin.backup;
+
+import dev.quorate.node.archive.ArchiveSegment;
+import dev.quorate.node.archive.BackupDescription;
+import dev.quorate.node.archive.SegmentFolder;
+import dev.quorate.node.archive.SegmentReader;
+import dev.quorate.node.archive.StoredBackup;
+import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.objects.DirectoryStore;
+import dev.quorate.node.objects.Keyring;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the archived changes after a backup, to their end, a gap, or the first damage. Those of an
+/// earlier cluster version continue in segments.
+final class LaterChanges implements AutoCloseable {
+    private final SegmentFolder folder;
+    private final boolean isPlain;
+    private final ArrayDeque<ChangeReader.Frame> frames = new ArrayDeque<>();
+    private @Nullable ChangeReader files;
+    private @Nullable SegmentReader segments;
+    private @Nullable ChangePosition filesEnd;
+    private @Nullable String damage;
+    private long untilMicros;
+
+    private LaterChanges(StoredBackup backup, BackupDescription description) {
+        folder = new SegmentFolder(backup.files().parent(), backup.keys());
+        isPlain = description.keyId().isEmpty();
+    }
+
+    /// Opens the changes; null if none are archived beside the backup.
+    static @Nullable LaterChanges after(
+            StoredBackup backup, @Nullable BackupDescription description) throws IOException {
+        if (description == null) {
+            return null;
+        }
+        LaterChanges changes = new LaterChanges(backup, description);
+        ChangePosition start = ChangePosition.of(description.changes());
+        if (description.position().isPresent()) {
+            changes.segments =
+                    new SegmentReader(
+                            changes.folder, description.position().getAsLong(), changes.isPlain);
+        } else if (start != null
+                && backup.files().parent() instanceof DirectoryStore(Path directory)
+                && Files.exists(ChangePosition.directory(directory))) {
+            changes.files = new ChangeReader(directory, start);
+        } else {
+            return null; // a backup is complete without the archive, and may have been copied alone
+        }
+        return changes;
+    }
+
+    /// The same for a backup that must have them.
+    ///
+    /// @throws BackupFailed if there are none
+    static LaterChanges required(StoredBackup backup) throws IOException {
+        LaterChanges changes = after(backup, backup.described());
+        if (changes == null) {
+            throw new BackupFailed("the changes after " + backup + " are not archived");
+        }
+        return changes;
+    }
+
+    /// The next frame; null at the end, after which it must not be called.
+    ChangeReader.@Nullable Frame next() throws IOException {
+        ChangeReader.Frame frame = files == null ? null : nextOfFiles(files);
+        if (frame == null && frames.isEmpty() && segments != null) {
+            readSegment(segments);
+        }
+        frame = frame == null ? frames.poll() : frame;
+        untilMicros = Math.max(untilMicros, frame == null ? 0 : frame.untilMicros());
+        return frame;
+    }
+
+    private ChangeReader.@Nullable Frame nextOfFiles(ChangeReader in) throws IOException {
+        ChangeReader.Frame frame = in.next();
+        filesEnd = in.position();
+        if (frame == null) {
+            damage = in.damage();
+            close();
+            segments =
+                    damage == null && untilMicros > 0
+                            ? new SegmentReader(folder, untilMicros, isPlain)
+                            : null;
+        }
+        return frame;
+    }
+
+    private void readSegment(SegmentReader in) throws IOException {
+        try {
+            ArchiveSegment segment = in.next();
+            if (segment != null) {
+                segment.users()
+                        .forEach(users -> frames.add(new ChangeReader.Frame(List.of(), 0, users)));
+                frames.add(new ChangeReader.Frame(segment.changes(), 0, null));
+                frames.add(new ChangeReader.Frame(List.of(), segment.header().untilMicros(), null));
+            }
+        } catch (SegmentReader.Missing missing) {
+            damage = missing.isGap() ? null : missing.getMessage();
+        } catch (Keyring.WrongKey missing) {
+            // after a backup without encryption, only the gap before another archive is encrypted
+            damage = isPlain ? null : missing.getMessage();
+        } catch (BackupFailed damaged) {
+            damage = damaged.getMessage();
+        }
+    }
+
+    /// How far the changes are complete, in log time; 0 if there are none.
+    ///
+    /// @param enoughMicros reads no further than necessary to see that they reach this time
+    long skipTo(long enoughMicros) throws IOException {
+        while (untilMicros < enoughMicros && next() != null) {
+            // `next` counts the time
+        }
+        return untilMicros;
+    }
+
+    /// Whether what was read includes the start of another backup's changes.
+    boolean hasReached(BackupDescription other) {
+        ChangePosition start = ChangePosition.of(other.changes());
+        return start == null
+                ? other.position().orElse(Long.MAX_VALUE) <= untilMicros
+                : filesEnd != null && start.isReachedBy(filesEnd);
+    }
+
+    /// Why [#next] has returned null before the end or a gap; null if it has not.
+    @Nullable String damage() {
+        return damage;
+    }
+
+    @Override
+    public void close() throws IOException {
+        ChangeReader open = files;
+        files = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

@@ -1,0 +1,411 @@
+package dev.quorate.node.archive;
+
+import dev.quorate.metadata.ArchiveHole;
+import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.node.backup.ChangeSource;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/// Decides what one node does for the cluster's archive: whether it writes, when it takes over,
+/// what a segment says, and when backups and retention are due. Pure: `step(input)` gives effects,
+/// the last of which yields the next input. [ArchiveDriver] runs them.
+///
+/// There is no election. The writer is the node that has created the last segment, and any node
+/// that sees no new segment for a while tries to create the next one. The rules:
+///
+/// - **A1** A segment begins where the head ends, and only one writer can create it.
+/// - **A2** Replicas drop only changes that a segment has.
+/// - **A3** A segment is written only if the archive was still wanted after its changes were read.
+/// - **A4** After lost changes, a gap is written only once no group can write an earlier time.
+/// - **A5** A gap is reported until no backup precedes it, and is followed by a backup.
+final class ArchiveControl {
+    /// More gaps are joined, so that they fit into a setting.
+    private static final int GAPS_MAX = 16;
+
+    private static final int PATIENCE_FACTOR_MAX = 150;
+
+    /// After this many takeover times without a segment, a writer lets other nodes try. That is
+    /// longer than it waits for a replica.
+    private static final int STALL_FACTOR = 5;
+
+    /// How often a node without its target keeps the recordings alive, in times of
+    /// [ArchiveTiming#retry].
+    private static final int KEEP_FACTOR = 10;
+
+    /// What the node knows when an input arrives.
+    ///
+    /// @param micros log time
+    /// @param rank how many running nodes have a lower id
+    /// @param isWanted whether the settings still name this archive
+    /// @param lineage see `ArchiveSettings.lineage`
+    record Facts(
+            long nanos,
+            long micros,
+            int rank,
+            boolean isWanted,
+            String lineage,
+            Map<String, String> settings) {}
+
+    /// The result of an effect.
+    sealed interface Input {
+        record Woken() implements Input {}
+
+        /// This node does not have the archive's directory.
+        record Elsewhere() implements Input {}
+
+        /// The head, read before the facts were confirmed; null if there is none.
+        record Found(ArchiveSegment.@Nullable Header head) implements Input {}
+
+        /// A round of changes.
+        ///
+        /// @param users their changes since the last round
+        record Read(ChangeSource.Round round, List<SavedUsers.Since> users, boolean hasBacklog)
+                implements Input {}
+
+        /// Group 0 or another group does not reply.
+        record Unanswered(String cause) implements Input {}
+
+        record Missed(String cause) implements Input {}
+
+        record Stored() implements Input {}
+
+        /// Another node has written the segment first.
+        record Superseded() implements Input {}
+
+        record Surveyed(BackupSurvey survey) implements Input {}
+
+        /// The target has failed. A segment may have been stored, or may still be.
+        record Failed(String cause) implements Input {}
+    }
+
+    /// What the node must do.
+    sealed interface Effect {
+        record Sleep(long nanos) implements Effect {}
+
+        /// Reads the head.
+        ///
+        /// @param offers whether to mark the directory as this archive's
+        record Look(long knownMicros, boolean offers) implements Effect {}
+
+        /// Reads changes from now on with a new follower.
+        ///
+        /// @param afterMicros 0 for the present
+        record Follow(String lineage, long afterMicros) implements Effect {}
+
+        record Unfollow() implements Effect {}
+
+        record ReadRound(long archivedMicros) implements Effect {}
+
+        record Store(ArchiveSegment segment) implements Effect {}
+
+        record Survey() implements Effect {}
+
+        record Publish(String setting, String value) implements Effect {}
+
+        record BackUp() implements Effect {}
+
+        record Maintain() implements Effect {}
+
+        record KeepRecording() implements Effect {}
+    }
+
+    private final String id;
+    private final long self;
+    private final ArchiveTiming timing;
+
+    private ArchiveSegment.@Nullable Header head;
+    private @Nullable Writing writing;
+
+    /// Whether this node has written the head, or was asked to begin the archive.
+    private boolean isResponsible;
+
+    /// When the head last changed, or this node last began to write.
+    private long progressNanos;
+
+    private String problem = "";
+    private boolean isRestorable;
+    private long keepAtNanos;
+    private @Nullable Long backupAtNanos;
+    private @Nullable Long maintainAtNanos;
+
+    /// The state of a node that tries to continue the archive.
+    private static final class Writing {
+        final String lineage;
+        final List<SavedUsers.Since> users = new ArrayList<>();
+
+        /// The cause of the gap that the next segment stands for; null if no change is missing.
+        @Nullable String gap;
+
+        @Nullable Stored stored;
+        @Nullable BackupSurvey survey;
+        long surveyAtNanos;
+        String surveyedBackup = "";
+        boolean hasBacklog;
+
+        Writing(String lineage, @Nullable String gap) {
+            this.lineage = lineage;
+            this.gap = gap;
+        }
+    }
+
+    /// A segment on its way to the target.
+    private record Stored(ArchiveSegment.Header header, List<GroupId> drained) {}
+
+    /// @param isStarter whether this node was asked to begin the archive
+    ArchiveControl(String id, NodeId self, boolean isStarter, ArchiveTiming timing, long nowNanos) {
+        this.id = id;
+        this.self = self.value();
+        this.timing = timing;
+        isResponsible = isStarter;
+        progressNanos = nowNanos;
+        keepAtNanos = nowNanos;
+    }
+
+    /// The state for reports.
+    ArchiveStatus status() {
+        return new ArchiveStatus(
+                isResponsible, isRestorable && head != null ? head.untilMicros() : 0, problem);
+    }
+
+    List<Effect> step(Input input, Facts facts) {
+        if (!facts.isWanted()) {
+            return standBy(timing.round().toNanos());
+        }
+        return switch (input) {
+            case Input.Woken _ -> woken(facts);
+            case Input.Elsewhere _ -> standBy(patienceNanos(facts));
+            case Input.Found(ArchiveSegment.Header found) -> found(found, facts);
+            case Input.Read read -> read(read, facts);
+            case Input.Unanswered(String cause) -> {
+                problem = cause;
+                yield List.of(new Effect.Sleep(timing.round().toNanos()));
+            }
+            case Input.Missed(String cause) -> {
+                problem = cause;
+                yield write(new Writing(facts.lineage(), cause), facts);
+            }
+            case Input.Stored _ -> stored(facts);
+            case Input.Superseded _ -> {
+                isResponsible = false;
+                progressNanos = facts.nanos();
+                yield standBy(patienceNanos(facts) / 2);
+            }
+            case Input.Surveyed(BackupSurvey survey) -> surveyed(survey, facts);
+            case Input.Failed(String cause) -> failed(cause, facts);
+        };
+    }
+
+    private List<Effect> standBy(long nanos) {
+        writing = null;
+        return List.of(new Effect.Unfollow(), new Effect.Sleep(nanos));
+    }
+
+    /// Nodes wait for different times, so that few of them read the changes at once.
+    private long patienceNanos(Facts facts) {
+        return timing.takeover().toNanos()
+                * Math.min(1 + facts.rank() * facts.rank(), PATIENCE_FACTOR_MAX);
+    }
+
+    private List<Effect> woken(Facts facts) {
+        if (writing != null
+                && facts.nanos() - progressNanos < STALL_FACTOR * timing.takeover().toNanos()) {
+            return List.of(nextRound());
+        }
+        if (writing != null) {
+            progressNanos = facts.nanos();
+            return standBy(timing.round().toNanos());
+        }
+        return List.of(new Effect.Look(head == null ? 0 : head.afterMicros(), isResponsible));
+    }
+
+    private Effect nextRound() {
+        return new Effect.ReadRound(head == null ? 0 : head.untilMicros()); // A2
+    }
+
+    private List<Effect> found(ArchiveSegment.@Nullable Header found, Facts facts) {
+        if (!Objects.equals(found, head)) {
+            progressNanos = facts.nanos();
+        }
+        head = found;
+        if (found == null || !found.archive().equals(id)) {
+            return isResponsible || facts.nanos() - progressNanos >= patienceNanos(facts)
+                    ? write(new Writing(facts.lineage(), ""), facts)
+                    : standBy(patienceNanos(facts) / 2);
+        }
+        isResponsible = found.writer() == self;
+        if (!isResponsible && facts.nanos() - progressNanos < patienceNanos(facts)) {
+            problem = "";
+            return standBy(patienceNanos(facts) / 2);
+        }
+        boolean isSameData = found.lineage().equals(facts.lineage());
+        return write(
+                new Writing(
+                        facts.lineage(),
+                        isSameData ? null : "a backup was restored, or the cluster was recovered"),
+                facts);
+    }
+
+    private List<Effect> write(Writing next, Facts facts) {
+        writing = next;
+        progressNanos = facts.nanos();
+        long afterMicros = next.gap == null ? Objects.requireNonNull(head).untilMicros() : 0;
+        // a restore in progress changes the lineage again and again
+        return List.of(
+                new Effect.Follow(next.lineage, afterMicros),
+                next.gap == null ? nextRound() : new Effect.Sleep(timing.round().toNanos()));
+    }
+
+    private List<Effect> read(Input.Read read, Facts facts) {
+        Writing now = Objects.requireNonNull(writing);
+        ChangeSource.Round round = read.round();
+        long afterMicros = head == null ? 0 : head.untilMicros();
+        now.users.addAll(read.users());
+        now.hasBacklog = read.hasBacklog();
+        boolean lags =
+                facts.micros() - round.untilMicros()
+                        > STALL_FACTOR * ArchiveTiming.micros(timing.takeover()) / 2;
+        problem =
+                lags && !now.hasBacklog
+                        ? "a group accepts no writes, or a transaction holds its locks: see"
+                                + " `quorate health` and `quorate transactions`"
+                        : "";
+        if (round.untilMicros() <= afterMicros
+                || (now.gap != null && !round.mayPrecedeBackup())) { // A4
+            return List.of(new Effect.Sleep(timing.round().toNanos()));
+        }
+        ArchiveSegment.Header header =
+                new ArchiveSegment.Header(
+                        afterMicros,
+                        round.untilMicros(),
+                        id,
+                        now.lineage,
+                        self,
+                        now.gap == null
+                                ? Objects.requireNonNull(head).sinceMicros()
+                                : round.untilMicros(),
+                        gaps(
+                                now,
+                                new ArchiveSegment.Gap(
+                                        afterMicros,
+                                        round.untilMicros(),
+                                        Objects.toString(now.gap, ""))));
+        ArchiveSegment segment =
+                new ArchiveSegment(
+                        header,
+                        List.copyOf(now.users),
+                        now.gap == null ? round.changes() : List.of());
+        now.users.clear();
+        now.stored = new Stored(header, round.drained());
+        return List.of(new Effect.Store(segment));
+    }
+
+    private List<ArchiveSegment.Gap> gaps(Writing now, ArchiveSegment.Gap range) {
+        List<ArchiveSegment.Gap> gaps = new ArrayList<>(head == null ? List.of() : head.gaps());
+        BackupSurvey survey = now.survey;
+        // a backup that is being written may precede a gap
+        if (survey != null
+                && !survey.isWritten()
+                && survey.latestMicros(Objects.requireNonNull(head)).isPresent()) {
+            gaps.removeIf(gap -> !survey.retains(gap));
+        }
+        if (!range.cause().isEmpty()) {
+            gaps.add(range);
+        }
+        if (gaps.size() > GAPS_MAX) {
+            ArchiveSegment.Gap oldest = gaps.removeFirst();
+            gaps.set(
+                    0,
+                    new ArchiveSegment.Gap(
+                            oldest.afterMicros(), gaps.getFirst().untilMicros(), oldest.cause()));
+        }
+        return List.copyOf(gaps);
+    }
+
+    private List<Effect> stored(Facts facts) {
+        Writing now = Objects.requireNonNull(writing);
+        Stored stored = Objects.requireNonNull(now.stored);
+        head = stored.header();
+        isRestorable &= now.gap == null;
+        now.gap = null;
+        isResponsible = true;
+        progressNanos = facts.nanos();
+        List<Effect> effects = new ArrayList<>();
+        if (!stored.drained().isEmpty()) {
+            publish(ArchiveSettings.READ, ArchiveSettings.read(stored.drained()), facts, effects);
+        }
+        boolean isSurveyDue =
+                now.survey == null
+                        || facts.nanos() - now.surveyAtNanos >= 0
+                        || !lastBackup(facts).equals(now.surveyedBackup);
+        now.surveyedBackup = lastBackup(facts);
+        effects.add(isSurveyDue ? new Effect.Survey() : pause(now));
+        return effects;
+    }
+
+    private static String lastBackup(Facts facts) {
+        return facts.settings().getOrDefault(ArchiveSettings.LAST_BACKUP, "");
+    }
+
+    private Effect pause(Writing now) {
+        return new Effect.Sleep(now.hasBacklog ? 0 : timing.round().toNanos());
+    }
+
+    private static void publish(String setting, String value, Facts facts, List<Effect> effects) {
+        if (!value.equals(facts.settings().getOrDefault(setting, ""))) {
+            effects.add(new Effect.Publish(setting, value));
+        }
+    }
+
+    private List<Effect> surveyed(BackupSurvey survey, Facts facts) {
+        Writing now = Objects.requireNonNull(writing);
+        ArchiveSegment.Header last = Objects.requireNonNull(head);
+        OptionalLong latest = survey.latestMicros(last);
+        now.survey = survey;
+        isRestorable = latest.isPresent();
+        // the end of a backup causes a survey, too
+        now.surveyAtNanos =
+                facts.nanos() + (isRestorable ? timing.retry() : timing.takeover()).toNanos();
+        List<Effect> effects = new ArrayList<>();
+        publish(
+                ArchiveSettings.HOLES,
+                ArchiveHole.setting(survey.holes(last.gaps())),
+                facts,
+                effects);
+        boolean needsBackup =
+                latest.isEmpty()
+                        || last.untilMicros() - latest.getAsLong()
+                                > ArchiveTiming.micros(timing.refresh());
+        if (needsBackup && !survey.isWritten() && isDue(backupAtNanos, facts)) {
+            backupAtNanos = facts.nanos() + timing.retry().toNanos();
+            effects.add(new Effect.BackUp());
+        }
+        if (isDue(maintainAtNanos, facts)) {
+            maintainAtNanos = facts.nanos() + timing.packing().toNanos();
+            effects.add(new Effect.Maintain());
+        }
+        effects.add(pause(now));
+        return effects;
+    }
+
+    private static boolean isDue(@Nullable Long atNanos, Facts facts) {
+        return atNanos == null || facts.nanos() - atNanos >= 0;
+    }
+
+    private List<Effect> failed(String cause, Facts facts) {
+        problem = cause;
+        List<Effect> effects = new ArrayList<>();
+        if (isDue(keepAtNanos, facts)) {
+            keepAtNanos = facts.nanos() + KEEP_FACTOR * timing.retry().toNanos();
+            effects.add(new Effect.KeepRecording());
+        }
+        effects.addAll(
+                standBy(isResponsible ? 2 * timing.round().toNanos() : patienceNanos(facts)));
+        return effects;
+    }
+}

@@ -1,0 +1,273 @@
+package dev.quorate.node.archive;
+
+import dev.quorate.backup.RowChange;
+import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.WholeState;
+import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.backup.ChangeSource;
+import dev.quorate.node.backup.ChangesMissed;
+import dev.quorate.node.backup.ReplicaFollower;
+import dev.quorate.types.PrintableText;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the effects of one node's [ArchiveControl], one after the other, until it is closed. A
+/// target that hangs blocks only this loop; another node then takes over. Thread-safe.
+public final class ArchiveDriver implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ArchiveDriver.class);
+
+    /// Changes of users that one segment stores; of more, only the last one is added.
+    private static final int USER_CHANGES_MAX = 16;
+
+    private final ArchiveHost host;
+    private final ArchivePlan plan;
+    private final ArchiveTiming timing;
+    private final ReplicaFollower.Bounds bounds;
+    private final ArchiveControl control;
+    private final BlockingDeque<SavedUsers.Since> users =
+            new LinkedBlockingDeque<>(USER_CHANGES_MAX);
+    private final AtomicBoolean isMaintaining = new AtomicBoolean();
+    private final AtomicLong storedBytes = new AtomicLong();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+    /// Whether to create the directory. Not after a restart: its disk may not be mounted.
+    private volatile boolean creates;
+
+    private volatile boolean isClosed;
+    private volatile ArchiveStatus status;
+    private @Nullable ReplicaFollower follower;
+    private @Nullable BackupCatalog catalog;
+
+    /// Creates the driver of a node.
+    ///
+    /// @param isStarter whether this node was asked to begin the archive
+    public ArchiveDriver(
+            ArchiveHost host,
+            ArchivePlan plan,
+            ArchiveTiming timing,
+            ReplicaFollower.Bounds bounds,
+            boolean isStarter) {
+        this.host = host;
+        this.plan = plan;
+        this.timing = timing;
+        this.bounds = bounds;
+        creates = isStarter;
+        control =
+                new ArchiveControl(
+                        plan.id(), host.self(), isStarter, timing, host.scheduler().nanos());
+        status = control.status();
+    }
+
+    /// Begins the loop.
+    ///
+    /// @param delay before its first step
+    public void start(Duration delay) {
+        host.scheduler()
+                .spawn(() -> {
+                    try {
+                        sleep(delay.toNanos());
+                        run();
+                    } finally {
+                        ended.complete(true);
+                    }
+                });
+    }
+
+    public ArchiveStatus status() {
+        return status;
+    }
+
+    /// The size of the changes that this node has stored.
+    public long storedBytes() {
+        return storedBytes.get();
+    }
+
+    /// Completes when the loop has ended.
+    public CompletableFuture<Boolean> ended() {
+        return ended;
+    }
+
+    /// Creates the directory again, if it does not exist any more.
+    public void create() {
+        creates = true;
+    }
+
+    /// The cluster's users have changed.
+    public void usersChanged(SavedUsers all) {
+        SavedUsers.Since change = new SavedUsers.Since(host.state().nowMicros(), all);
+        while (!users.offerLast(change)) {
+            users.pollLast();
+        }
+    }
+
+    private void run() {
+        ArchiveControl.Input input = new ArchiveControl.Input.Woken();
+        while (!isClosed) {
+            List<ArchiveControl.Effect> effects = control.step(input, facts());
+            report(control.status());
+            for (ArchiveControl.Effect effect : effects) {
+                input = tried(effect);
+            }
+        }
+    }
+
+    private ArchiveControl.Facts facts() {
+        MetadataView view = host.state().view();
+        return new ArchiveControl.Facts(
+                host.scheduler().nanos(),
+                host.state().nowMicros(),
+                host.rank(),
+                ArchiveSettings.isOn(view, plan.id()), // A3
+                ArchiveSettings.lineage(view),
+                view.settings());
+    }
+
+    private void report(ArchiveStatus now) {
+        if (!now.problem().isEmpty() && !now.problem().equals(status.problem())) {
+            LOG.warn(
+                    "The archive of changes in {} is interrupted: {}",
+                    plan.target(),
+                    PrintableText.line(now.problem()));
+        }
+        if (now.isWriter() && !status.isWriter()) {
+            LOG.info("The archive of changes in {} continues on this node", plan.target());
+        }
+        status = now;
+    }
+
+    private ArchiveControl.Input tried(ArchiveControl.Effect effect) {
+        try {
+            return execute(effect);
+        } catch (ChangesMissed missed) {
+            return new ArchiveControl.Input.Missed(String.valueOf(missed.getMessage()));
+        } catch (WholeState.Failed silent) {
+            return new ArchiveControl.Input.Unanswered(String.valueOf(silent.getMessage()));
+        } catch (IOException | RuntimeException failure) {
+            return new ArchiveControl.Input.Failed(host.explain(failure, plan.target()));
+        }
+    }
+
+    private ArchiveControl.Input execute(ArchiveControl.Effect effect) throws IOException {
+        switch (effect) {
+            case ArchiveControl.Effect.Look look -> {
+                return look(look);
+            }
+            case ArchiveControl.Effect.ReadRound(long archivedMicros) -> {
+                return read(archivedMicros);
+            }
+            case ArchiveControl.Effect.Store(ArchiveSegment segment) -> {
+                return store(segment);
+            }
+            case ArchiveControl.Effect.Survey _ -> {
+                BackupCatalog backups = catalog();
+                backups.segments().offer(plan.id(), creates);
+                return new ArchiveControl.Input.Surveyed(
+                        BackupSurvey.of(backups, host.drafts(backups)));
+            }
+            case ArchiveControl.Effect.Sleep(long nanos) -> sleep(nanos);
+            case ArchiveControl.Effect.Follow(String lineage, long afterMicros) ->
+                    follow(lineage, afterMicros);
+            case ArchiveControl.Effect.Unfollow _ -> follower = null;
+            case ArchiveControl.Effect.Publish(String setting, String value) ->
+                    host.publish(setting, value);
+            case ArchiveControl.Effect.BackUp _ -> host.backUp(plan.target());
+            case ArchiveControl.Effect.Maintain _ -> maintain();
+            case ArchiveControl.Effect.KeepRecording _ ->
+                    host.groups().keepRecordings(bounds.recordedBytesMax());
+        }
+        return new ArchiveControl.Input.Woken();
+    }
+
+    /// The location with the present keys, so that a changed key file needs no restart.
+    private BackupCatalog catalog() throws IOException {
+        BackupCatalog opened = host.open(plan.target());
+        catalog = catalog == null ? opened : catalog.with(opened.keys());
+        return catalog;
+    }
+
+    private ArchiveControl.Input look(ArchiveControl.Effect.Look look) throws IOException {
+        SegmentFolder segments = catalog().segments();
+        if (look.offers() || creates) {
+            segments.offer(plan.id(), creates);
+            creates = false;
+        } else if (!segments.isOffered(plan.id())) {
+            return new ArchiveControl.Input.Elsewhere();
+        }
+        ArchiveSegment.Header head = segments.head(look.knownMicros());
+        if (head == null
+                || !head.archive().equals(plan.id())
+                || head.writer() == host.self().value()) {
+            // the node's settings must not be older than the head
+            var _ = host.state().confirmed();
+        }
+        return new ArchiveControl.Input.Found(head);
+    }
+
+    private void follow(String lineage, long afterMicros) {
+        follower = new ReplicaFollower(host.groups(), host.self(), bounds, lineage, afterMicros);
+        // changes of users while no node wrote count from now on
+        users.removeIf(change -> change.micros() <= afterMicros);
+        usersChanged(SavedUsers.of(host.state().view().settings()));
+    }
+
+    private ArchiveControl.Input read(long archivedMicros) {
+        ReplicaFollower source = Objects.requireNonNull(follower);
+        ChangeSource.Round round = source.round(archivedMicros);
+        List<SavedUsers.Since> changed = new ArrayList<>();
+        users.drainTo(changed);
+        return new ArchiveControl.Input.Read(round, changed, source.hasBacklog());
+    }
+
+    private ArchiveControl.Input store(ArchiveSegment segment) throws IOException {
+        if (!catalog().segments().append(segment)) { // A1
+            return new ArchiveControl.Input.Superseded();
+        }
+        storedBytes.addAndGet(segment.changes().stream().mapToLong(RowChange::bytes).sum());
+        return new ArchiveControl.Input.Stored();
+    }
+
+    private void maintain() {
+        if (isMaintaining.compareAndSet(false, true)) {
+            host.scheduler()
+                    .spawn(() -> {
+                        try {
+                            BackupCatalog backups = host.open(plan.target());
+                            new BackupRetention(backups, host.drafts(backups))
+                                    .maintain(host.state().nowMicros(), timing);
+                        } catch (IOException | BackupFailed kept) {
+                            LOG.warn(
+                                    "Old changes in {} were not deleted or packed: {}",
+                                    plan.target(),
+                                    host.explain(kept, plan.target()));
+                        } finally {
+                            isMaintaining.set(false);
+                        }
+                    });
+        }
+    }
+
+    private void sleep(long nanos) {
+        long roundNanos = timing.round().toNanos();
+        for (long left = nanos; left > 0 && !isClosed; left -= roundNanos) {
+            host.scheduler().sleep(Math.min(left, roundNanos));
+        }
+    }
+
+    /// Ends the loop after its present effect.
+    @Override
+    public void close() {
+        isClosed = true;
+    }
+}

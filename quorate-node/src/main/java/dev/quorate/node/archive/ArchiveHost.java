@@ -1,0 +1,51 @@
+package dev.quorate.node.archive;
+
+import dev.quorate.node.ClusterView;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.WholeState;
+import dev.quorate.node.backup.ArchiveClient;
+import dev.quorate.node.objects.TargetAddress;
+import dev.quorate.types.NodeId;
+import java.io.IOException;
+
+/// What the drivers of the archive and of scheduled backups need of their node. Thread-safe.
+public interface ArchiveHost {
+    ClusterView view();
+
+    default NodeId self() {
+        return view().self();
+    }
+
+    /// How many nodes with a lower id this one has links to.
+    default int rank() {
+        ClusterView view = view();
+        return (int)
+                view.nodes().stream()
+                        .filter(one -> one.linkUp() && one.id().value() < view.self().value())
+                        .count();
+    }
+
+    Scheduler scheduler();
+
+    WholeState state();
+
+    ArchiveClient groups();
+
+    /// Changes a setting of the cluster, if group 0 accepts that soon.
+    void publish(String setting, String value);
+
+    /// Opens a location, with its present keys.
+    BackupCatalog open(TargetAddress target) throws IOException;
+
+    /// How backups are written there.
+    BackupDrafts drafts(BackupCatalog catalog);
+
+    /// Whether no backup or restore runs on this node.
+    boolean isIdle();
+
+    /// Begins a backup in the background, unless another job runs.
+    void backUp(TargetAddress target);
+
+    /// A sentence about a failure of a target.
+    String explain(Exception failure, TargetAddress target);
+}

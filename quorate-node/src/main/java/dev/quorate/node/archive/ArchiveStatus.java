@@ -1,0 +1,8 @@
+package dev.quorate.node.archive;
+
+/// One node's part in the archive.
+///
+/// @param isWriter whether it has written the last segment that it knows, or was asked to begin
+/// @param untilMicros the last moment that can be restored; 0 while no backup precedes it
+/// @param problem why the archive does not advance; empty if it does
+public record ArchiveStatus(boolean isWriter, long untilMicros, String problem) {}

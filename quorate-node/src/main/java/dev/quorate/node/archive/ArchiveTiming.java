@@ -1,0 +1,48 @@
+package dev.quorate.node.archive;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/// The intervals of the archive and of scheduled backups. The simulator uses shorter ones.
+///
+/// @param round between two segments
+/// @param takeover how long the archive may stand still before the first other node continues it
+/// @param retry between two attempts at a backup, and between two looks at the backups
+/// @param refresh age of the last backup, or of its verification, at which another one is due
+/// @param abandoned how long a backup or a verification may show no progress
+/// @param kept how long changes remain that no backup needs
+/// @param packing between two merges of small segments
+public record ArchiveTiming(
+        Duration round,
+        Duration takeover,
+        Duration retry,
+        Duration refresh,
+        Duration abandoned,
+        Duration kept,
+        Duration packing) {
+    public static final ArchiveTiming DEFAULT =
+            new ArchiveTiming(
+                    Duration.ofSeconds(1),
+                    Duration.ofSeconds(4),
+                    Duration.ofMinutes(1),
+                    Duration.ofDays(1),
+                    Duration.ofHours(1),
+                    Duration.ofDays(2),
+                    Duration.ofMinutes(5));
+
+    long retryMicros() {
+        return micros(retry);
+    }
+
+    long abandonedMicros() {
+        return micros(abandoned);
+    }
+
+    long keptMicros() {
+        return micros(kept);
+    }
+
+    static long micros(Duration time) {
+        return TimeUnit.MICROSECONDS.convert(time);
+    }
+}

@@ -1,0 +1,158 @@
+package dev.quorate.node.archive;
+
+import dev.quorate.backup.BackupManifest;
+import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.UserText;
+import java.io.IOException;
+import java.io.StringReader;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Properties;
+
+/// The file `backup.properties`, which is written last and makes a backup complete. It has no data,
+/// and is never encrypted.
+///
+/// @param id random; names the backup
+/// @param stampMicros log time of its last write
+/// @param changes the position in the archive after which its later changes are; empty for none
+/// @param checksums SHA-256 of the list of files; empty if that is encrypted
+/// @param keyId see [Keyring#id]
+/// @param hasChecksum false for backups of the first release that had any
+public record BackupDescription(
+        int format,
+        String id,
+        String cluster,
+        long keys,
+        long stampMicros,
+        String changes,
+        String checksums,
+        String keyId,
+        boolean hasChecksum) {
+    public static final String FILE = "backup.properties";
+
+    private static final String CHECKSUM = "description-checksum";
+    private static final int FIRST_FORMAT = 2;
+
+    /// Earlier releases must refuse the rows of an application.
+    private static final int APPLICATION_FORMAT = 3;
+
+    /// The store at cluster version 4. Earlier releases would load its databases as keys of
+    /// database 0, and would not update its rank indexes.
+    private static final int V4_FORMAT = 4;
+
+    /// Any backup at cluster version 5. Its rows would stop the replicas of earlier releases.
+    private static final int V5_FORMAT = 5;
+
+    /// The format of a new backup.
+    ///
+    /// @param clusterVersion as of the cut, or later
+    static int formatOf(int clusterVersion, BackupManifest manifest) {
+        if (ClusterFeature.CORRECTED_ROWS.isIn(clusterVersion)) {
+            return V5_FORMAT;
+        }
+        int ofStore = ClusterFeature.DATABASES.isIn(clusterVersion) ? V4_FORMAT : FIRST_FORMAT;
+        return manifest.isOfStore() ? ofStore : APPLICATION_FORMAT;
+    }
+
+    /// The lowest cluster version that can use the rows; 0 for any.
+    public int clusterVersion() {
+        return switch (format) {
+            case V4_FORMAT -> ClusterVersion.V4;
+            case V5_FORMAT -> ClusterVersion.V5;
+            default -> 0;
+        };
+    }
+
+    /// The log time of the last write, to the second.
+    public Instant time() {
+        return Instant.ofEpochSecond(stampMicros / 1_000_000);
+    }
+
+    /// The log time after which [ArchiveSegment]s have its later changes; empty if they have not.
+    public OptionalLong position() {
+        return changes.matches("\\d{1,18}")
+                ? OptionalLong.of(Long.parseLong(changes))
+                : OptionalLong.empty();
+    }
+
+    /// Checksum of the values, so that it does not depend on line ends or comments.
+    String checksum() {
+        String values =
+                String.join(
+                        "\n",
+                        id,
+                        cluster,
+                        Long.toString(keys),
+                        Long.toString(stampMicros),
+                        checksums,
+                        changes);
+        return StoredBackup.sumOf(
+                Bytes.utf8(values + "\n" + (keyId.isEmpty() ? "" : keyId + "\n")));
+    }
+
+    Bytes encode() {
+        Map<String, Object> values = new LinkedHashMap<>();
+        values.put("format", format);
+        values.put("id", id);
+        values.put("cluster", cluster);
+        values.put("keys", keys);
+        values.put("log-time-micros", stampMicros);
+        values.put("checksums", checksums);
+        values.put("changes", changes);
+        values.put("encryption-key", keyId);
+        values.put(CHECKSUM, checksum());
+        StringBuilder text = new StringBuilder("#Quorate backup\n");
+        values.values().removeIf(""::equals);
+        values.forEach((name, value) -> text.append(name).append('=').append(value).append('\n'));
+        return Bytes.utf8(text.toString());
+    }
+
+    /// @param file its location, for messages
+    /// @throws BackupFailed if it is damaged, or of a later release
+    static BackupDescription decode(Bytes content, String file) throws IOException {
+        Properties values = new Properties();
+        try {
+            values.load(new StringReader(UserText.decode(content.toByteArray())));
+        } catch (IllegalArgumentException notText) {
+            throw new BackupFailed(file + " is damaged: use another backup", notText);
+        }
+        String format = values.getProperty("format", "");
+        if (!format.matches("[%d-%d]".formatted(FIRST_FORMAT, V5_FORMAT))) {
+            throw new BackupFailed(
+                    "%s has format %s; this build reads formats %s to %s"
+                            .formatted(
+                                    file, values.getProperty("format"), FIRST_FORMAT, V5_FORMAT));
+        }
+        BackupDescription found =
+                new BackupDescription(
+                        Integer.parseInt(format),
+                        values.getProperty("id", ""),
+                        values.getProperty("cluster", ""),
+                        number(file, values, "keys"),
+                        number(file, values, "log-time-micros"),
+                        values.getProperty("changes", ""),
+                        values.getProperty("checksums", ""),
+                        values.getProperty("encryption-key", ""),
+                        values.containsKey(CHECKSUM));
+        if (found.hasChecksum && !found.checksum().equals(values.getProperty(CHECKSUM))) {
+            throw StoredBackup.damaged(file);
+        }
+        return found;
+    }
+
+    private static long number(String file, Properties values, String name) {
+        try {
+            return Long.parseLong(values.getProperty(name, ""));
+        } catch (NumberFormatException damaged) {
+            throw new BackupFailed(
+                    "%s is damaged: \"%s\" is not a number; use another backup"
+                            .formatted(file, name),
+                    damaged);
+        }
+    }
+}

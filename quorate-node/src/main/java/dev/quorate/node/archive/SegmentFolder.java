@@ -1,0 +1,186 @@
+package dev.quorate.node.archive;
+
+import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.objects.Keyring;
+import dev.quorate.node.objects.ObjectStore;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.MalformedBytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The [ArchiveSegment]s beside some backups. The last one, the *head*, is never deleted. Methods
+/// block. Thread-safe.
+public final class SegmentFolder {
+    /// The name of the folder.
+    public static final String NAME = "changes";
+
+    /// With the archive's id, names an empty object by which nodes recognize its directory.
+    private static final String MARK = "archive-";
+
+    private final ObjectStore objects;
+    private final Keyring keys;
+
+    /// Names the folder; reads nothing.
+    ///
+    /// @param root has the backups
+    public SegmentFolder(ObjectStore root, Keyring keys) {
+        objects = root.folder(NAME);
+        this.keys = keys;
+    }
+
+    /// Marks the folder as that of an archive.
+    ///
+    /// @param creates whether to create it, if it does not exist
+    public void offer(String archive, boolean creates) throws IOException {
+        if (creates) {
+            objects.createFolder();
+        }
+        if (!isOffered(archive)) {
+            var _ = objects.create(MARK + archive, Bytes.EMPTY);
+        }
+    }
+
+    /// Whether this is the folder of an archive, and not another one with the same path.
+    public boolean isOffered(String archive) throws IOException {
+        return objects.read(MARK + archive) != null;
+    }
+
+    /// The first segments after a name, with their sizes.
+    ///
+    /// @param after null for all
+    NavigableMap<SegmentName, Long> list(@Nullable SegmentName after, int countMax)
+            throws IOException {
+        NavigableMap<SegmentName, Long> found = new TreeMap<>();
+        // segments begin with a zero, so they sort before all other names but hidden ones
+        for (ObjectStore.Listed one :
+                objects.list(after == null ? "0" : after.toString(), countMax)) {
+            SegmentName name = SegmentName.of(one.name());
+            if (name != null) {
+                found.put(name, one.bytes());
+            }
+        }
+        return found;
+    }
+
+    /// The start of the oldest segment; empty if there is none.
+    public OptionalLong firstMicros() throws IOException {
+        return list(null, 1).keySet().stream().mapToLong(SegmentName::afterMicros).findFirst();
+    }
+
+    /// Reads a segment; null if it does not exist.
+    ///
+    /// @param mayBePlain whether one without encryption is accepted although there are keys
+    /// @throws Keyring.WrongKey if its key is missing
+    /// @throws BackupFailed if it is damaged
+    @Nullable ArchiveSegment read(SegmentName name, boolean mayBePlain) throws IOException {
+        Bytes stored = objects.read(name.toString());
+        if (stored == null) {
+            return null;
+        }
+        boolean isPlain = Keyring.idOf(stored).isEmpty() && (mayBePlain || keys.id().isEmpty());
+        try {
+            ArchiveSegment segment =
+                    ArchiveSegment.decode(
+                            isPlain ? stored : keys.decrypt(name.toString(), stored, locate(name)));
+            ArchiveSegment.Header header = segment.header();
+            if (header.afterMicros() != name.afterMicros()
+                    || (name.isPack() && header.untilMicros() != name.untilMicros())) {
+                throw new MalformedBytes("it was swapped with another file");
+            }
+            return segment;
+        } catch (MalformedBytes malformed) {
+            throw new BackupFailed(
+                    locate(name) + " is damaged: " + malformed.getMessage(), malformed);
+        }
+    }
+
+    /// The state of the archive; null if it has no segment. Damaged segments at its end count as a
+    /// gap.
+    ///
+    /// @param knownMicros the start of an earlier head, which shortens the listing; 0 for none
+    public ArchiveSegment.@Nullable Header head(long knownMicros) throws IOException {
+        NavigableMap<SegmentName, Long> names =
+                list(
+                        knownMicros == 0 ? null : SegmentName.after(knownMicros - 1),
+                        Integer.MAX_VALUE);
+        long endMicros = 0;
+        String damage = "";
+        for (SegmentName name : names.descendingKeySet()) {
+            try {
+                // an archive that is encrypted may follow one that was not
+                ArchiveSegment last = read(name, /* mayBePlain= */ true);
+                if (last == null) {
+                    throw new IOException(locate(name) + " was deleted meanwhile");
+                }
+                return damage.isEmpty() ? last.header() : damaged(last.header(), endMicros, damage);
+            } catch (Keyring.WrongKey missing) {
+                throw missing;
+            } catch (BackupFailed damaged) {
+                endMicros = Math.max(endMicros, name.afterMicros() + 1);
+                damage = String.valueOf(damaged.getMessage());
+            }
+        }
+        if (knownMicros > 0) {
+            return head(0);
+        }
+        return damage.isEmpty()
+                ? null
+                : damaged(
+                        new ArchiveSegment.Header(0, 0, "", "", 0, 0, List.of()),
+                        endMicros,
+                        damage);
+    }
+
+    /// The position for a backup whose cut is still to come; empty while the archive has no
+    /// segment.
+    public String position(String archive) throws IOException {
+        ArchiveSegment.Header head = head(0);
+        return head != null && head.archive().equals(archive)
+                ? Long.toString(head.untilMicros())
+                : "";
+    }
+
+    /// A head of no lineage, which a writer continues with a gap.
+    private static ArchiveSegment.Header damaged(
+            ArchiveSegment.Header intact, long endMicros, String cause) {
+        List<ArchiveSegment.Gap> gaps = new ArrayList<>(intact.gaps());
+        gaps.add(new ArchiveSegment.Gap(intact.untilMicros(), endMicros, cause));
+        return new ArchiveSegment.Header(
+                endMicros - 1, endMicros, intact.archive(), "damaged", 0, endMicros, gaps);
+    }
+
+    /// Adds a segment after the head.
+    ///
+    /// @return false if another writer has continued the archive
+    public boolean append(ArchiveSegment segment) throws IOException {
+        SegmentName name = SegmentName.after(segment.header().afterMicros());
+        // a name is free again once its segment is packed or deleted
+        return create(name, segment) && list(name, 1).isEmpty();
+    }
+
+    boolean create(SegmentName name, ArchiveSegment segment) throws IOException {
+        return objects.create(name.toString(), keys.encrypt(name.toString(), segment.encode()));
+    }
+
+    void delete(SegmentName name) throws IOException {
+        objects.delete(name.toString());
+    }
+
+    void abortWrites(long beforeMicros) throws IOException {
+        objects.abortWrites(beforeMicros);
+    }
+
+    String locate(SegmentName name) {
+        return objects.locate(name.toString());
+    }
+
+    @Override
+    public String toString() {
+        return objects.toString();
+    }
+}

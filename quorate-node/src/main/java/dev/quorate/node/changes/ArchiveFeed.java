@@ -1,0 +1,236 @@
+package dev.quorate.node.changes;
+
+import dev.quorate.changes.ChangeFeed;
+import dev.quorate.changes.FeedChange;
+import dev.quorate.changes.FeedPage;
+import dev.quorate.changes.FeedTransaction;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.archive.ArchivePlan;
+import dev.quorate.node.archive.ArchiveSegment;
+import dev.quorate.node.archive.ArchiveTiming;
+import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.archive.BackupDescription;
+import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.objects.Keyring;
+import dev.quorate.node.objects.TargetAddress;
+import dev.quorate.types.ClusterFeature;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.ServiceLoader;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The change feed of one node. A position says everything about a reader, so any node that has the
+/// archive's directory can serve the next call; recent cursors are only a cache. Methods block.
+/// Thread-safe.
+public final class ArchiveFeed {
+    private static final long PAGE_BYTES = 1 << 20;
+
+    /// A call returns after so much work, also if the reader wants nothing of it.
+    private static final long READ_BYTES_MAX = 32 << 20;
+
+    private static final long READ_NANOS_MAX = 1_000_000_000;
+
+    /// Each reader holds a segment or a file in memory.
+    private static final int READERS_MAX = 4;
+
+    private static final int CURSORS_MAX = 256;
+    private static final long CURSOR_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+
+    /// Clocks differ by much less.
+    private static final long AHEAD_MICROS_MAX = 60_000_000;
+
+    private final Supplier<MetadataView> metadata;
+    private final Opener opener;
+    private final Scheduler scheduler;
+    private final long pollNanos;
+    private final Semaphore readers = new Semaphore(READERS_MAX);
+
+    /// The least recently used one first.
+    private final SequencedMap<String, FeedCursor> cursors = new LinkedHashMap<>();
+
+    /// Opens the location of the archive.
+    public interface Opener {
+        BackupCatalog open(TargetAddress target) throws IOException;
+    }
+
+    /// The cluster has no feed.
+    public static final class Off extends IllegalStateException {
+        private static final long serialVersionUID = 1L;
+
+        Off(String sentence) {
+            super(sentence);
+        }
+    }
+
+    private static final class Decoders {
+        static final Optional<ChangeDecoder> FOUND =
+                ServiceLoader.load(ChangeDecoder.class, ChangeDecoder.class.getClassLoader())
+                        .findFirst();
+
+        private Decoders() {}
+    }
+
+    /// Creates the feed of a running node.
+    public ArchiveFeed(Supplier<MetadataView> metadata, Scheduler scheduler) {
+        this(metadata, BackupCatalog::at, scheduler, ArchiveTiming.DEFAULT);
+    }
+
+    /// Creates a feed with other locations and intervals.
+    public ArchiveFeed(
+            Supplier<MetadataView> metadata,
+            Opener opener,
+            Scheduler scheduler,
+            ArchiveTiming timing) {
+        this.metadata = metadata;
+        this.opener = opener;
+        this.scheduler = scheduler;
+        pollNanos = timing.round().toNanos() / 2;
+    }
+
+    /// See [ChangeFeed#read].
+    ///
+    /// @param isOver ends the wait
+    /// @throws IOException if this node cannot read the archive now
+    /// @throws Off if there is none
+    /// @throws IllegalArgumentException if the position is invalid
+    public FeedPage read(
+            String position, Predicate<FeedChange> isWanted, Duration wait, BooleanSupplier isOver)
+            throws IOException {
+        long beganNanos = scheduler.nanos();
+        long waitNanos = TimeUnit.NANOSECONDS.convert(wait);
+        FeedPage page = null;
+        while (true) {
+            if (readers.tryAcquire()) {
+                try {
+                    page = readOnce(page == null ? position : page.position(), isWanted);
+                } finally {
+                    readers.release();
+                }
+            }
+            long leftNanos = waitNanos - (scheduler.nanos() - beganNanos);
+            if (page != null
+                    && (!page.transactions().isEmpty() || !page.isLatest() || leftNanos <= 0)) {
+                return page;
+            }
+            if (isOver.getAsBoolean()) {
+                throw new InterruptedIOException("the reader has stopped waiting");
+            }
+            scheduler.sleep(page == null ? pollNanos / 10 : Math.min(pollNanos, leftNanos));
+        }
+    }
+
+    private FeedPage readOnce(String position, Predicate<FeedChange> isWanted) throws IOException {
+        MetadataView view = metadata.get();
+        ArchivePlan plan = ArchivePlan.in(view.settings());
+        if (!view.founded()) {
+            throw new IOException("this node has not loaded the cluster's settings yet");
+        }
+        if (plan == null || !ClusterFeature.ARCHIVE_SEGMENTS.isIn(view.version())) {
+            throw new Off(
+                    "the change feed needs the archive of changes, and cluster version 5: run"
+                            + " `quorate backup DIRECTORY --continuous`");
+        }
+        FeedCursor cached = take(plan.id() + position);
+        try {
+            if (cached != null) {
+                try {
+                    return page(cached, plan, isWanted);
+                } catch (Keyring.WrongKey _) {
+                    // the key file may have changed
+                }
+            }
+            return page(open(plan, position), plan, isWanted);
+        } catch (UncheckedIOException failed) {
+            throw Objects.requireNonNull(failed.getCause());
+        } catch (BackupFailed unreadable) {
+            throw new IOException(unreadable.getMessage(), unreadable);
+        }
+    }
+
+    private FeedCursor open(ArchivePlan plan, String position) throws IOException {
+        boolean isFirst = position.equals(ChangeFeed.NOW) || position.equals(ChangeFeed.ALL);
+        FeedPosition parsed = isFirst ? null : FeedPosition.parse(position);
+        if (parsed != null && parsed.micros() > scheduler.wallMicros() + AHEAD_MICROS_MAX) {
+            throw new IllegalArgumentException("the position " + parsed + " lies in the future");
+        }
+        BackupCatalog catalog = opener.open(plan.target());
+        if (!catalog.segments().isOffered(plan.id())) {
+            throw new IOException("the archive in " + plan.target() + " is on another node's disk");
+        }
+        ChangeDecoder decoder =
+                Decoders.FOUND.orElseThrow(
+                        () -> new Off("only the store and entities have a change feed"));
+        return new FeedCursor(
+                catalog, decoder, parsed == null ? first(catalog, plan, position) : parsed);
+    }
+
+    private static FeedPosition first(BackupCatalog catalog, ArchivePlan plan, String position)
+            throws IOException {
+        ArchiveSegment.Header head = catalog.segments().head(0);
+        if (head != null && head.archive().equals(plan.id())) {
+            if (position.equals(ChangeFeed.NOW)) {
+                return FeedPosition.after(head.untilMicros());
+            }
+            for (BackupCatalog.Entry one : catalog.all().reversed()) {
+                BackupDescription backup = one.description();
+                if (backup != null && backup.position().orElse(0) >= head.sinceMicros()) {
+                    return new FeedPosition(backup.position().orElseThrow(), backup.id(), 0, 0);
+                }
+            }
+        }
+        throw new IOException("the archive has no complete backup yet: wait for it");
+    }
+
+    private FeedPage page(FeedCursor cursor, ArchivePlan plan, Predicate<FeedChange> isWanted)
+            throws IOException {
+        List<FeedTransaction> found = new ArrayList<>();
+        long beganNanos = scheduler.nanos();
+        long readBytes = 0;
+        long wantedBytes = 0;
+        FeedTransaction next;
+        do {
+            next = cursor.next();
+            List<FeedChange> all = next == null ? List.of() : next.changes();
+            List<FeedChange> wanted = all.stream().filter(isWanted).toList();
+            if (next != null && !wanted.isEmpty()) {
+                found.add(
+                        new FeedTransaction(
+                                next.position(), next.time(), next.isSnapshot(), wanted));
+            }
+            readBytes += FeedCursor.bytesOf(all);
+            wantedBytes += FeedCursor.bytesOf(wanted);
+        } while (next != null
+                && wantedBytes < PAGE_BYTES
+                && readBytes < READ_BYTES_MAX
+                && scheduler.nanos() - beganNanos < READ_NANOS_MAX);
+        String position = cursor.position().toString();
+        keep(plan.id() + position, cursor);
+        return new FeedPage(found, position, next == null);
+    }
+
+    private synchronized @Nullable FeedCursor take(String name) {
+        return cursors.remove(name);
+    }
+
+    private synchronized void keep(String name, FeedCursor cursor) {
+        cursors.putLast(name, cursor);
+        long bytes = cursors.values().stream().mapToLong(FeedCursor::heldBytes).sum();
+        while (cursors.size() > 1 && (cursors.size() > CURSORS_MAX || bytes > CURSOR_BYTES_MAX)) {
+            bytes -= cursors.pollFirstEntry().getValue().heldBytes();
+        }
+    }
+}

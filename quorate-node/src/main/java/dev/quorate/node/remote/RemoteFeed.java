@@ -1,0 +1,50 @@
+package dev.quorate.node.remote;
+
+import dev.quorate.changes.ChangesGoneException;
+import dev.quorate.changes.FeedChange;
+import dev.quorate.changes.FeedPage;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.call.RemoteParts;
+import dev.quorate.node.changes.ArchiveFeed;
+import dev.quorate.types.PrintableText;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/// The change feed of a node, for clients; see [RemoteCalls].
+public final class RemoteFeed {
+    private final Scheduler scheduler;
+    private final ArchiveFeed feed;
+
+    RemoteFeed(RemoteParts parts) {
+        scheduler = parts.node().scheduler();
+        feed = new ArchiveFeed(parts.zero()::view, scheduler);
+    }
+
+    /// See [dev.quorate.changes.ChangeFeed#read].
+    public CompletableFuture<FeedPage> read(
+            String position, Predicate<FeedChange> isWanted, Duration wait) {
+        CompletableFuture<FeedPage> page = new CompletableFuture<>();
+        scheduler.spawn(() -> {
+            try {
+                page.complete(feed.read(position, isWanted, wait, page::isDone));
+            } catch (IOException | RuntimeException failure) {
+                page.completeExceptionally(error(failure));
+            }
+        });
+        return page;
+    }
+
+    private static Throwable error(Exception failure) {
+        String sentence = PrintableText.line(String.valueOf(failure.getMessage()));
+        return switch (failure) {
+            case ChangesGoneException _ -> new RemoteError(RemoteError.Code.COMPACTED, sentence);
+            case ArchiveFeed.Off _ ->
+                    new RemoteError(RemoteError.Code.INVALID, "NO_ARCHIVE " + sentence);
+            case IOException _ -> new RemoteError(RemoteError.Code.TRYAGAIN, sentence);
+            case IllegalArgumentException _ -> RemoteError.malformed(sentence);
+            default -> failure;
+        };
+    }
+}

@@ -1,0 +1,95 @@
+package dev.quorate.node.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.node.archive.ArchiveControl.Effect;
+import dev.quorate.node.archive.ArchiveControl.Input;
+import dev.quorate.node.backup.ChangeSource;
+import dev.quorate.types.NodeId;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// The rules of the archive whose situations are rare in the simulator.
+class ArchiveControlTest {
+    private static final long HEAD_MICROS = 100;
+
+    private final ArchiveControl control =
+            new ArchiveControl("id", new NodeId(1), false, ArchiveTiming.DEFAULT, 0);
+    private boolean isWanted = true;
+    private long nanos;
+
+    private List<Effect> step(Input input) {
+        return control.step(input, new ArchiveControl.Facts(nanos, 0, 0, isWanted, "", Map.of()));
+    }
+
+    private static Input found(long writer) {
+        return new Input.Found(
+                new ArchiveSegment.Header(90, HEAD_MICROS, "id", "", writer, 1, List.of()));
+    }
+
+    private static Input round(long untilMicros, boolean isClosed) {
+        return new Input.Read(
+                new ChangeSource.Round(List.of(), untilMicros, false, isClosed, List.of()),
+                List.of(),
+                false);
+    }
+
+    @Test
+    void anotherNodeTakesOverOnlyAfterTheHeadHasStoodStill() {
+        assertThat(step(found(2))).noneMatch(Effect.Follow.class::isInstance);
+        nanos += ArchiveTiming.DEFAULT.takeover().toNanos();
+
+        assertThat(step(found(2)))
+                .containsExactly(
+                        new Effect.Follow("", HEAD_MICROS), new Effect.ReadRound(HEAD_MICROS));
+    }
+
+    @Test
+    void aWriterThatMissesChangesLetsReplicasKeepThemUntilItsGapIsStored() {
+        step(found(1));
+        step(new Input.Missed("lost"));
+
+        assertThat(step(round(500, false)))
+                .as("a group can still write an earlier time")
+                .noneMatch(Effect.Store.class::isInstance);
+        assertThat(step(new Input.Woken())).containsExactly(new Effect.ReadRound(HEAD_MICROS));
+        ArchiveSegment.Header gap =
+                ((Effect.Store) step(round(600, true)).getLast()).segment().header();
+        assertThat(gap.gaps()).containsExactly(new ArchiveSegment.Gap(HEAD_MICROS, 600, "lost"));
+        assertThat(gap.isGap()).isTrue();
+    }
+
+    @Test
+    void aGapIsReportedAndFollowedByABackup() {
+        step(found(1));
+        step(new Input.Missed("lost"));
+        step(round(600, true));
+        step(new Input.Stored());
+
+        assertThat(
+                        step(
+                                new Input.Surveyed(
+                                        new BackupSurvey(
+                                                List.of(new BackupSurvey.Base(50, 60)), 0, false))))
+                .contains(
+                        new Effect.Publish(ArchiveSettings.HOLES, "100 open lost"),
+                        new Effect.BackUp());
+        assertThat(control.status().untilMicros()).isZero();
+    }
+
+    @Test
+    void aRoundThatEndsAfterTheStopIsNotStored() {
+        step(found(1));
+        isWanted = false;
+
+        assertThat(step(round(200, true))).noneMatch(Effect.Store.class::isInstance);
+    }
+
+    @Test
+    void aNodeWithoutItsTargetKeepsTheRecordingsAlive() {
+        assertThat(step(new Input.Failed("down"))).contains(new Effect.KeepRecording());
+        assertThat(step(new Input.Failed("down"))).doesNotContain(new Effect.KeepRecording());
+    }
+}

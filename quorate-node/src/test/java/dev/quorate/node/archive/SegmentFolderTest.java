@@ -1,0 +1,132 @@
+package dev.quorate.node.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.backup.RowChange;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.objects.DirectoryStore;
+import dev.quorate.node.objects.Keyring;
+import dev.quorate.types.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Segments in a directory: paused writers, packs, and damage.
+class SegmentFolderTest {
+    private static final Bytes ROW = Bytes.utf8("row");
+
+    @TempDir private Path directory;
+    private BackupCatalog catalog;
+    private SegmentFolder segments;
+    private ObjectDrafts drafts;
+
+    @BeforeEach
+    void writeFiveSegments() throws IOException {
+        catalog = new BackupCatalog(new DirectoryStore(directory), Keyring.NONE);
+        drafts = new ObjectDrafts(catalog, Scheduler.system(), ArchiveTiming.DEFAULT);
+        segments = catalog.segments();
+        segments.offer("id", true);
+        for (long micros = 10; micros <= 50; micros += 10) {
+            assertThat(segments.append(segment(micros, 1))).isTrue();
+        }
+    }
+
+    private static ArchiveSegment segment(long afterMicros, long sinceMicros) {
+        return new ArchiveSegment(
+                new ArchiveSegment.Header(
+                        afterMicros, afterMicros + 10, "id", "", 1, sinceMicros, List.of()),
+                List.of(),
+                List.of(new RowChange(afterMicros + 5, ROW, ROW)));
+    }
+
+    private List<Long> timesAfter(long micros) throws IOException {
+        List<Long> times = new ArrayList<>();
+        SegmentReader in = new SegmentReader(segments, micros, false);
+        for (ArchiveSegment next = in.next(); next != null; next = in.next()) {
+            next.changes().forEach(change -> times.add(change.micros()));
+        }
+        return times;
+    }
+
+    private Path file(long afterMicros) {
+        return directory.resolve("changes").resolve(SegmentName.after(afterMicros).toString());
+    }
+
+    @Test
+    void aPausedWriterIsRefusedAndHarmlessAlsoAfterItsNameWasPacked() throws IOException {
+        assertThat(segments.append(segment(50, 2))).isFalse();
+        new BackupRetention(catalog, drafts)
+                .maintain(ArchiveTiming.DEFAULT.retryMicros() + 100, ArchiveTiming.DEFAULT);
+        assertThat(segments.list(null, 9).keySet())
+                .containsExactly(new SegmentName(10, 50), SegmentName.after(50));
+
+        assertThat(segments.append(segment(20, 30))).as("a gap under a free name").isFalse();
+
+        assertThat(timesAfter(20)).containsExactly(25L, 35L, 45L, 55L);
+        assertThat(timesAfter(36)).containsExactly(45L, 55L);
+    }
+
+    @Test
+    void theHeadOutlivesTheRetention() throws IOException {
+        new BackupRetention(catalog, drafts)
+                .maintain(ArchiveTiming.DEFAULT.keptMicros() + 100, ArchiveTiming.DEFAULT);
+
+        assertThat(timesAfter(50)).containsExactly(55L);
+        assertThatThrownBy(() -> timesAfter(49)).isInstanceOf(SegmentReader.Missing.class);
+    }
+
+    @Test
+    void aBackupThatIsBeingWrittenHoldsTheRetentionBack() throws IOException {
+        Files.createFile(
+                Files.createDirectory(directory.resolve("20260105-030000")).resolve("begun"));
+
+        new BackupRetention(catalog, drafts)
+                .maintain(ArchiveTiming.DEFAULT.keptMicros() + 100, ArchiveTiming.DEFAULT);
+
+        assertThat(timesAfter(10)).hasSize(5);
+    }
+
+    @Test
+    void aMissingChangedTruncatedOrSwappedSegmentIsNamed() throws IOException {
+        byte[] whole = Files.readAllBytes(file(30));
+        for (int at = 0; at < whole.length; at++) {
+            byte[] changed = whole.clone();
+            changed[at] ^= 1;
+            for (byte[] content : List.of(changed, Arrays.copyOf(whole, at))) {
+                Files.write(file(30), content);
+                assertThatThrownBy(() -> timesAfter(10))
+                        .hasMessageStartingWith(file(30) + " is damaged");
+            }
+        }
+        Files.write(file(30), Files.readAllBytes(file(40)));
+        assertThatThrownBy(() -> timesAfter(10)).hasMessageContaining("swapped");
+        Files.delete(file(30));
+        assertThatThrownBy(() -> timesAfter(10))
+                .hasMessageContainingAll(file(30).toString(), "is missing");
+    }
+
+    @Test
+    void aDamagedHeadBecomesAGap() throws IOException {
+        Files.write(file(50), new byte[1]);
+
+        assertThat(segments.head(0).gaps())
+                .singleElement()
+                .returns(50L, ArchiveSegment.Gap::afterMicros);
+    }
+
+    @Test
+    void theFormatOfASegmentIsFixed() {
+        assertThat(HexFormat.of().formatHex(segment(10, 1).encode().toByteArray()))
+                .isEqualTo(
+                        "5153454701000000000000000a00000000000000140000000269640000000000000000000000010000000000000001"
+                            + "0000000000000000000000000000000f00000003726f770100000003726f7711b990b5");
+    }
+}

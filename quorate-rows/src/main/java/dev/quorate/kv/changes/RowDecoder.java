@@ -1,0 +1,49 @@
+package dev.quorate.kv.changes;
+
+import dev.quorate.backup.RowChange;
+import dev.quorate.changes.FeedChange;
+import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.node.changes.ChangeDecoder;
+import dev.quorate.types.Bytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Decodes the rows of the store and of entities. The row of an element does not name its key, but
+/// every write that changes an element also writes the row of that key. Elements without one are
+/// those of indexes, of scripts, and of removed collections.
+public final class RowDecoder implements ChangeDecoder {
+    /// Used by the service loader.
+    public RowDecoder() {}
+
+    @Override
+    public List<FeedChange> changes(List<RowChange> rows) {
+        Map<Bytes, RowChange> last = new LinkedHashMap<>();
+        rows.forEach(row -> last.put(row.row(), row));
+        List<KeyState> keys = new ArrayList<>();
+        Map<String, KeyState> owners = new HashMap<>();
+        for (RowChange row : last.values()) {
+            KeyState key = KeyState.of(row.row(), row.value());
+            if (key != null) {
+                keys.add(key);
+                key.collections().forEach(id -> owners.put(id, key));
+            }
+        }
+        for (RowChange row : last.values()) {
+            KeyState owner =
+                    Rows.isElement(row.row()) ? owners.get(KeyState.collectionOf(row.row())) : null;
+            if (owner != null) {
+                owner.add(row.row(), row.value());
+            }
+        }
+        return keys.stream().map(key -> key.take(/* hasAllPages= */ false)).toList();
+    }
+
+    @Override
+    public Iterator<FeedChange> keys(Iterable<Bytes> pieces) {
+        return new BackupKeys(pieces);
+    }
+}

@@ -2,6 +2,7 @@ package dev.quorate.app;
 
 import dev.quorate.app.cli.BackupCommand;
 import dev.quorate.app.cli.CertCommand;
+import dev.quorate.app.cli.ChangesCommand;
 import dev.quorate.app.cli.CheckCommand;
 import dev.quorate.app.cli.CompletionCommand;
 import dev.quorate.app.cli.ConfigCommand;
@@ -107,6 +108,7 @@ public final class Main implements Runnable {
                     RecoverCommand.class,
                     BackupCommand.class,
                     RestoreCommand.class,
+                    ChangesCommand.class,
                     ImportCommand.class,
                     ExportCommand.class,
                     UserCommand.class,

@@ -1,5 +1,7 @@
 package dev.quorate.client;
 
+import dev.quorate.changes.ChangeFeed;
+import dev.quorate.changes.FeedFilter;
 import dev.quorate.client.core.ClientCommand;
 import dev.quorate.client.core.ClientCore;
 import dev.quorate.client.core.ClientCounters;
@@ -188,6 +190,13 @@ public final class QuorateClient implements Locks, AutoCloseable {
     /// @param answers the class of its answers
     public <A> ClientService<A> service(String name, Class<A> answers) {
         return new ClientService<>(calls, name, answers);
+    }
+
+    /// The changes of the cluster's keys or entities, as far as this client's user may read them.
+    /// The cluster must archive them. Reading throws a [CallRejectedException] if it does not, or
+    /// if no node can read the archive before the deadline.
+    public ChangeFeed changes(FeedFilter filter) {
+        return new ClientFeed(calls, filter);
     }
 
     /// Begins a batch of messages that are applied together.

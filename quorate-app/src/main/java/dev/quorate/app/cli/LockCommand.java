@@ -1,25 +1,21 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.app.PrivateFiles;
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.app.redisdata.RedisEndpoint;
 import dev.quorate.client.CallRejectedException;
 import dev.quorate.client.QuorateClient;
 import dev.quorate.client.RemoteLock;
 import dev.quorate.node.config.Settings;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -49,16 +45,7 @@ public final class LockCommand implements Callable<Integer> {
             description = "The program and its arguments.")
     private List<String> command = new ArrayList<>();
 
-    @Option(
-            names = "--server",
-            paramLabel = "URL",
-            split = ",",
-            defaultValue = "${env:QUORATE_SERVER:-127.0.0.1:7000}",
-            description =
-                    "Redis ports of nodes: HOST:PORT or redis://USER@HOST:PORT, with TLS rediss://."
-                        + " The first one gives the user and TLS. Default: QUORATE_SERVER, or the"
-                        + " dev cluster.")
-    private List<String> servers = new ArrayList<>();
+    @Mixin private ClientOptions nodes = new ClientOptions();
 
     @Option(
             names = "--wait",
@@ -75,24 +62,6 @@ public final class LockCommand implements Callable<Integer> {
                     "When the lock of a lost machine is free, from 5s to 5m; default: 15s. After a"
                             + " loss the command has a sixth of it to stop.")
     private Duration session = Duration.ofSeconds(15);
-
-    @Option(names = "--password-file", paramLabel = "FILE", description = "The user's password.")
-    private @Nullable Path password;
-
-    @Option(
-            names = "--ca",
-            paramLabel = "FILE",
-            description = "CA of the nodes' certificates (PEM); default: those of the JDK.")
-    private @Nullable Path authority;
-
-    @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate (PEM).")
-    private @Nullable Path certificate;
-
-    @Option(
-            names = "--key",
-            paramLabel = "FILE",
-            description = "Private key of --cert (PEM, PKCS #8).")
-    private @Nullable Path key;
 
     @SuppressWarnings("NullAway.Init") // set by picocli
     @Spec
@@ -115,7 +84,7 @@ public final class LockCommand implements Callable<Integer> {
     @Override
     @SuppressWarnings("try") // the shutdown hook closes the client, too
     public Integer call() throws IOException, InterruptedException {
-        try (QuorateClient client = connect()) {
+        try (QuorateClient client = nodes.builder(spec).session(session).connect()) {
             LockedProcess process = new LockedProcess(session.dividedBy(6));
             // a signal frees the lock, or the place in its queue, but only after the command has
             // ended
@@ -136,47 +105,15 @@ public final class LockCommand implements Callable<Integer> {
                     : report(LOST, "the lock " + name + " was lost, so the command was stopped");
         } catch (CallRejectedException | IllegalArgumentException refused) {
             String cause = String.valueOf(refused.getMessage());
-            throw new CommandFailure("The lock was not taken: " + cause + remedy(cause), refused);
+            throw new CommandFailure(
+                    "The lock was not taken: " + cause + ClientOptions.remedy(cause), refused);
         }
-    }
-
-    private static String remedy(String cause) {
-        if (cause.startsWith("NOAUTH") || cause.startsWith("WRONGPASS")) {
-            return "\nName the user as --server redis://USER@HOST:PORT, and give --password-file.";
-        }
-        return cause.contains("certificate")
-                ? "\nGive the CA of the nodes' certificates with --ca."
-                : "";
     }
 
     private int report(int code, String sentence) {
         spec.commandLine().getErr().println("quorate: " + sentence);
         spec.commandLine().getErr().flush();
         return code;
-    }
-
-    private QuorateClient connect() throws IOException {
-        PrivateFiles.warnIfShared(password, spec.commandLine().getErr());
-        PrivateFiles.warnIfShared(key, spec.commandLine().getErr());
-        RedisEndpoint first =
-                RedisEndpoint.parse(
-                        servers.getFirst(),
-                        new RedisEndpoint.Secrets(password, authority, certificate, key));
-        List<String> addresses = new ArrayList<>();
-        for (String server : servers) {
-            addresses.add(
-                    RedisEndpoint.parse(server, new RedisEndpoint.Secrets(null, null, null, null))
-                            .toString());
-        }
-        QuorateClient.Builder builder =
-                QuorateClient.builder(addresses.toArray(String[]::new)).session(session);
-        if (!first.password().isEmpty()) {
-            builder.user(
-                    first.user().isEmpty() ? "default" : first.user().toUtf8(),
-                    first.password().toUtf8());
-        }
-        Optional.ofNullable(first.tls()).ifPresent(builder::tls);
-        return builder.connect();
     }
 
     private Map<String, String> environment(long token) {

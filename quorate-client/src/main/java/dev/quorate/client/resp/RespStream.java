@@ -2,9 +2,11 @@ package dev.quorate.client.resp;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quorate.changes.FeedBytes;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -147,8 +149,12 @@ public final class RespStream {
             return null;
         }
         String text = new String(buffer, at, length, UTF_8);
+        FeedBytes raw =
+                text.indexOf('\uFFFD') < 0
+                        ? null
+                        : FeedBytes.of(Arrays.copyOfRange(buffer, at, at + length));
         at += length + 2;
-        return new RespValue.Text(text);
+        return raw == null || raw.isText() ? new RespValue.Text(text) : new RespValue.Binary(raw);
     }
 
     private @Nullable RespValue array(boolean isPush, int size) {

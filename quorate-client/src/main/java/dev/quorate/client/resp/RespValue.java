@@ -1,5 +1,6 @@
 package dev.quorate.client.resp;
 
+import dev.quorate.changes.FeedBytes;
 import java.util.List;
 
 /// A reply of a node. The accessors throw an [IllegalStateException] for another kind of value.
@@ -7,8 +8,11 @@ public sealed interface RespValue {
     /// An integer.
     record Int(long value) implements RespValue {}
 
-    /// A string, which is UTF-8 in all commands for clients.
+    /// A string in UTF-8.
     record Text(String value) implements RespValue {}
+
+    /// Any other string, which only the change feed has.
+    record Binary(FeedBytes value) implements RespValue {}
 
     /// An array, or the keys and values of a map.
     record Items(List<RespValue> values) implements RespValue {}
@@ -31,7 +35,12 @@ public sealed interface RespValue {
 
     /// The value of a string.
     default String text() {
-        return as(Text.class).value();
+        return this instanceof Binary binary ? binary.value().toString() : as(Text.class).value();
+    }
+
+    /// The bytes of any string.
+    default FeedBytes bytes() {
+        return this instanceof Binary binary ? binary.value() : FeedBytes.of(text());
     }
 
     /// The elements of an array.

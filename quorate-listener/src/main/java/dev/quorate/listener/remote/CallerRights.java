@@ -1,5 +1,6 @@
 package dev.quorate.listener.remote;
 
+import dev.quorate.changes.FeedChange;
 import dev.quorate.listener.client.ClientSession;
 import dev.quorate.listener.client.Users;
 import dev.quorate.listener.request.AccessRules;
@@ -49,6 +50,23 @@ public final class CallerRights implements RemoteCaller {
         users.log()
                 .add(new RefusedException.Denial(RefusedException.Reason.KEY, key), user, session);
         return false;
+    }
+
+    /// Whether the user may get any Redis key from the feed.
+    boolean mayFollowKeys() {
+        AccessRules rules = users.find(user);
+        return rules != null && rules.mayFollow(spec, request, /* isOfStore= */ true, null);
+    }
+
+    /// Whether the user may get a change from the feed, by the rules in force now.
+    boolean mayFollow(FeedChange change) {
+        AccessRules rules = users.find(user);
+        boolean isOfStore = change.entity().isEmpty();
+        Bytes name =
+                isOfStore
+                        ? Bytes.wrap(change.key().toByteArray())
+                        : Bytes.utf8(change.entity() + ":" + change.key());
+        return rules != null && rules.mayFollow(spec, request, isOfStore, name);
     }
 
     /// The error if a right that [#mayWrite] has granted is lost; otherwise null.

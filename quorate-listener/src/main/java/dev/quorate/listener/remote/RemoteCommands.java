@@ -49,6 +49,13 @@ public final class RemoteCommands {
                                     "Waits for the changes of an entity or a key of a service.",
                                     CommandFlag.BLOCKING)
                             .runs(entities(EntityCommands::changes)),
+                    define(
+                                    "q.feed",
+                                    -2,
+                                    "Reads the change feed after a position.",
+                                    CommandFlag.BLOCKING)
+                            .runs((commands, caller, arguments) ->
+                                    FeedCommand.parse(commands.calls().feed(), caller, arguments)),
                     define("q.session", -2, "Opens, renews or closes a session.")
                             .subcommands("close open renew")
                             .runs(claims(ClaimCommands::session)),

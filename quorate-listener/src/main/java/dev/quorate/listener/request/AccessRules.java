@@ -332,6 +332,17 @@ public record AccessRules(
                 .anyMatch(one -> one.mayWrite(spec, request, Bytes.utf8(name)));
     }
 
+    /// Whether one selector allows `Q.FEED`, and to read a key or a name such as `account:ada`.
+    ///
+    /// @param isOfStore whether it is a Redis key, which also needs the category `@read`
+    /// @param name null for some key
+    public boolean mayFollow(
+            CommandSpec spec, List<Bytes> request, boolean isOfStore, @Nullable Bytes name) {
+        return Stream.concat(Stream.of(root), selectors.stream())
+                .anyMatch(one ->
+                        one.mayRead(spec, request, name) && (!isOfStore || one.hasReadCategory()));
+    }
+
     /// The refusal of a name such as `lock:report`.
     ///
     /// @param access `read` or `write`

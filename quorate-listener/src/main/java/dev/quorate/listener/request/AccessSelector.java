@@ -181,6 +181,21 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
         return mayRun(spec, request, ClusterVersion.LATEST) && matches(keys, "%W~", name);
     }
 
+    /// See [AccessRules#mayFollow].
+    boolean mayRead(CommandSpec spec, List<Bytes> request, @Nullable Bytes name) {
+        return mayRun(spec, request, ClusterVersion.LATEST)
+                && (name == null || readsAllKeys() || matches(keys, "%R~", name));
+    }
+
+    /// Whether the last rule about all commands that read allows them.
+    boolean hasReadCategory() {
+        return commands.reversed().stream()
+                .filter(rule -> List.of("@all", "@read").contains(rule.substring(1)))
+                .findFirst()
+                .orElse("-")
+                .startsWith("+");
+    }
+
     private @Nullable RefusedException keyRefusal(
             CommandSpec spec, List<Bytes> request, int version) {
         if (keys.equals(EVERYTHING.keys)) {

@@ -27,6 +27,7 @@ record GuardedName(Bytes name, boolean isWritten) {
             case "q.hold", "q.keep" -> List.of(written(LOCK, request.get(1)));
             case "q.members" -> List.of(read(LOCK, request.get(2)));
             case "q.next" -> List.of(written(SEQUENCE, request.get(1)));
+            case "q.feed" -> List.of(); // it leaves out the keys that the user may not read
             case "q.info", "q.session", "q.await", "q.release", "q.tag" -> List.of();
             default -> throw new IllegalStateException("no rights are defined for " + spec.name());
         };

@@ -27,14 +27,17 @@ final class BankArchive extends SimArchive {
 
     static Map<String, Long> balancesOf(Backup backup) {
         Map<String, Long> balances = new TreeMap<>();
-        for (Bytes piece : backup.pieces().stream().flatMap(List::stream).toList()) {
-            for (BytesReader in = new BytesReader(piece); in.hasMore(); ) {
-                Bytes row = in.bytes();
-                in.u8();
-                store(balances, row, in.bytes());
-            }
-        }
+        backup.pieces().stream().flatMap(List::stream).forEach(piece -> load(balances, piece));
         return balances;
+    }
+
+    /// Adds the accounts in a piece of a backup.
+    static void load(Map<String, Long> balances, Bytes piece) {
+        for (BytesReader in = new BytesReader(piece); in.hasMore(); ) {
+            Bytes row = in.bytes();
+            in.u8();
+            store(balances, row, in.bytes());
+        }
     }
 
     @Override
@@ -67,7 +70,7 @@ final class BankArchive extends SimArchive {
         }
     }
 
-    private static void store(Map<String, Long> balances, Bytes row, Bytes value) {
+    static void store(Map<String, Long> balances, Bytes row, Bytes value) {
         balances.put(
                 row.toUtf8().substring(KEY_AT),
                 Long.parseLong(Cell.decode(value).value().toUtf8()));

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -45,8 +46,16 @@ final class SimBank extends SimProgram {
 
     private final List<Call> calls = new ArrayList<>();
 
+    /// Sets up each process.
+    Consumer<StoreProcess> whenStarted = _ -> {};
+
     SimBank(SimCluster cluster) {
         super(cluster);
+    }
+
+    @Override
+    void prepare(StoreProcess process) {
+        whenStarted.accept(process);
     }
 
     void transfer() {

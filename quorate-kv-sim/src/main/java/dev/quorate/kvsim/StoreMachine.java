@@ -51,6 +51,9 @@ class StoreMachine
     private RowMachine store;
     private long appliedIndex;
 
+    /// Log time of the last command that this process has applied.
+    long appliedMicros;
+
     StoreMachine(GroupId group, Sizes sizes, Observer observer, SimEngine engine) {
         this(group, sizes, observer, engine, KvStateMachine::new);
     }
@@ -119,6 +122,7 @@ class StoreMachine
         for (int i = 0; i < results.size(); i++) {
             observer.applied(group, commands.get(i), results.get(i));
             appliedIndex = commands.get(i).index();
+            appliedMicros = commands.get(i).stampMicros();
         }
         return results;
     }

@@ -31,6 +31,7 @@ public final class StoreSimMain {
                         ServiceScenario.values(),
                         TransactionScenario.values(),
                         BankScenario.values(),
+                        ArchiveScenario.values(),
                         QueryScenario.values(),
                         GrayScenario.values(),
                         EntityScenario.values(),

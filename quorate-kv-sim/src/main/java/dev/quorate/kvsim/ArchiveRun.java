@@ -1,0 +1,268 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.metadata.ArchiveHole;
+import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.BackupVerification;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.archive.ArchivePlan;
+import dev.quorate.node.archive.ArchiveTiming;
+import dev.quorate.node.archive.BackupSchedule;
+import dev.quorate.node.archive.SegmentFolder;
+import dev.quorate.node.archive.StoredBackup;
+import dev.quorate.node.backup.ReplicaFollower;
+import dev.quorate.node.objects.Keyring;
+import dev.quorate.node.objects.ObjectStore;
+import dev.quorate.node.objects.TargetAddress;
+import dev.quorate.sim.Prng;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.NodeId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/// One run of an [ArchiveScenario].
+final class ArchiveRun {
+    static final ArchiveTiming TIMING =
+            new ArchiveTiming(
+                    Duration.ofMillis(60),
+                    Duration.ofMillis(150),
+                    Duration.ofMillis(300),
+                    Duration.ofSeconds(3),
+                    Duration.ofMillis(500),
+                    Duration.ofMillis(1_500),
+                    Duration.ofMillis(300));
+
+    private static final TargetAddress TARGET = new TargetAddress("s3://simulated", "");
+
+    /// The same bucket, under a name that shows who has asked for a backup.
+    private static final TargetAddress SCHEDULED = new TargetAddress("s3://scheduled", "");
+
+    /// Within this time after the last fault, every acknowledged write must be restorable.
+    private static final Duration BOUND = Duration.ofSeconds(15);
+
+    final SimBank bank;
+    final SimBucket bucket;
+    final Keyring keys;
+    final ReplicaFollower.Bounds bounds;
+    final boolean hasEqualRanks;
+
+    /// How many backups remain; 0 for all.
+    final int keep;
+
+    /// At the end, so that the final checks see the same backups as the nodes.
+    boolean isBackupRefused;
+
+    private final SimCluster cluster;
+    private final Prng random;
+    private final boolean mayHaveGaps;
+    private final Map<NodeId, SimArchiveHost> hosts = new TreeMap<>();
+    private final RestorableMoments moments;
+    private final SimFeedReader reader;
+    private final Set<String> damaged = new TreeSet<>();
+    private int backups;
+    private int scheduledBackups;
+
+    ArchiveRun(SimBank bank, boolean mayHaveGaps) {
+        this.bank = bank;
+        this.mayHaveGaps = mayHaveGaps;
+        cluster = bank.cluster;
+        random = bank.random;
+        bucket = new SimBucket(cluster);
+        keys =
+                random.chance(0.2)
+                        ? new Keyring("keys", List.of(Bytes.wrap(new byte[32])))
+                        : Keyring.NONE;
+        bounds =
+                new ReplicaFollower.Bounds(
+                        1 << 20,
+                        mayHaveGaps ? Duration.ofMillis(150) : BOUND,
+                        mayHaveGaps ? random.pick(List.of(300L, 1_500L)) : Long.MAX_VALUE,
+                        random.pick(List.of(600L, 1L << 20)));
+        hasEqualRanks = random.chance(0.3);
+        keep = random.pick(List.of(0, 1, 2));
+        moments = new RestorableMoments(bank, bucket.direct(), keys, damaged);
+        reader = new SimFeedReader(bank, node -> Objects.requireNonNull(hosts.get(node)).feed);
+        bank.whenStarted = process -> hosts.put(process.id, new SimArchiveHost(this, process));
+        bucket.afterDelete =
+                path -> {
+                    if (backups > 0 && !path.startsWith(SegmentFolder.NAME)) {
+                        moments.requireBackup(path);
+                    }
+                };
+    }
+
+    void play() {
+        cluster.simulation().heal();
+        new ClusterRest(bank).await();
+        start("first");
+        bank.repeat(Duration.ofMillis(random.pick(List.of(40, 120))), bank::transfer);
+        cluster.await("the first backup", BOUND, () -> backups > 0 ? "" : "there is none");
+        if (keep > 0) {
+            schedule();
+        }
+        bank.repeat(
+                Duration.ofMillis(random.pick(List.of(200, 1_000))), new MoveOperator(bank)::act);
+        reader.start();
+        disturb();
+        end();
+    }
+
+    private void start(String id) {
+        try {
+            new SegmentFolder(bucket.direct(), keys).offer(id, /* creates= */ true);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        set(ArchiveSettings.ARCHIVE, new ArchivePlan(TARGET, id).setting());
+    }
+
+    private void schedule() {
+        Instant now = Instant.EPOCH.plus(cluster.simulation().trueTimeMicros(), ChronoUnit.MICROS);
+        BackupSchedule schedule = new BackupSchedule(SCHEDULED, Duration.ofMillis(400), now, keep);
+        try {
+            schedule.offer(bucket.direct());
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        set(ArchiveSettings.SCHEDULE, schedule.setting());
+    }
+
+    private void set(String name, String value) {
+        cluster.await(
+                "the setting " + name,
+                BOUND,
+                () -> {
+                    boolean isSet = value.equals(settings().getOrDefault(name, ""));
+                    if (!isSet && random.chance(0.1)) {
+                        cluster.propose(
+                                random.pick(bank.nodes()),
+                                new MetadataEntry.SetClusterSetting(name, value));
+                    }
+                    return isSet ? "" : "it is not set";
+                });
+    }
+
+    private Map<String, String> settings() {
+        MetadataView view = cluster.view();
+        return view == null ? Map.of() : view.settings();
+    }
+
+    private void disturb() {
+        bucket.failureChance = random.pick(List.of(0.0, 0.02));
+        bucket.hangChance = random.pick(List.of(0.0, 0.01, 0.03));
+        cluster.storm(0.4);
+        bucket.isDown = random.chance(mayHaveGaps ? 0.8 : 0.4);
+        cluster.storm(0.3);
+        if (random.chance(0.7)) {
+            bank.nodes().forEach(cluster.simulation()::crash);
+            bank.count("power failures");
+            cluster.simulation().heal();
+        }
+        cluster.storm(0.2);
+        bucket.isDown = false;
+        if (mayHaveGaps && random.chance(0.2)) {
+            cluster.simulation().heal();
+            start("second");
+        }
+        cluster.storm(0.5);
+        moments.check(mayHaveGaps);
+    }
+
+    /// A backup is complete. Without a retention, it is sometimes damaged at once.
+    void published(StoredBackup backup, TargetAddress target) throws IOException {
+        backups++;
+        scheduledBackups += target.equals(SCHEDULED) ? 1 : 0;
+        bank.count("backups");
+        String location = backup.toString();
+        ObjectStore files =
+                bucket.direct()
+                        .folder(
+                                location.substring(
+                                        bucket.direct().toString().length(),
+                                        location.length() - 1));
+        if (keep == 0 && backups > 1 && random.chance(0.5)) {
+            damaged.add(new StoredBackup(files, keys).described().id());
+            files.delete("manifest");
+        }
+    }
+
+    private void end() {
+        bank.stop();
+        bucket.failureChance = 0;
+        bucket.hangChance = 0;
+        cluster.simulation().heal();
+        ClusterRest rest = new ClusterRest(bank);
+        int before = scheduledBackups;
+        await(
+                "a scheduled backup",
+                () -> keep == 0 || scheduledBackups > before ? "" : "there is none");
+        set(ArchiveSettings.SCHEDULE, "");
+        // together: a replica that replays its log may not show its locks yet
+        cluster.await(
+                "the end of all transfers",
+                ClusterRest.LIMIT,
+                () -> rest.unfinished().isEmpty() ? rest.locks() : rest.unfinished());
+        Map<String, Long> balances = new TreeMap<>();
+        CommandMix.VSHARDS.forEach(vshard ->
+                balances.putAll(SimBank.balances(rest.owners(vshard).getFirst(), vshard)));
+        bank.requireTotal("the bank", balances);
+        long endMicros =
+                CommandMix.VSHARDS.stream()
+                        .flatMap(vshard -> rest.owners(vshard).stream())
+                        .mapToLong(machine -> ((StoreMachine) machine).appliedMicros)
+                        .max()
+                        .orElseThrow();
+        await(
+                "a moment after the last write",
+                () -> moments.latest(endMicros) == null ? "none can be restored" : "");
+        if (!balances.equals(moments.latest(endMicros))) {
+            throw cluster.unsafe(
+                    "the archive gives " + moments.latest(endMicros) + " instead of " + balances);
+        }
+        moments.check(mayHaveGaps);
+        await("the reader", () -> reader.hasReached(endMicros) ? "" : "it lags");
+        reader.require(balances);
+        if (keep == 0) {
+            int earlier = backups;
+            await(
+                    "a backup on request",
+                    () -> {
+                        if (backups == earlier) {
+                            Objects.requireNonNull(hosts.get(bank.nodes().getFirst()))
+                                    .backUp(TARGET);
+                        }
+                        return backups > earlier ? "" : "there is none";
+                    });
+        }
+        isBackupRefused = true;
+        await("the report of all gaps", () -> moments.misreported(ArchiveHole.in(settings())));
+        await("the verification", () -> moments.unverified(BackupVerification.in(settings())));
+    }
+
+    /// Checks a condition that is too costly for every event.
+    private void await(String what, Supplier<String> missing) {
+        long[] nextMicros = {0};
+        String[] last = {""};
+        cluster.await(
+                what,
+                BOUND,
+                () -> {
+                    if (cluster.simulation().trueTimeMicros() >= nextMicros[0]) {
+                        nextMicros[0] = cluster.simulation().trueTimeMicros() + 50_000;
+                        last[0] = missing.get();
+                    }
+                    return last[0];
+                });
+    }
+}

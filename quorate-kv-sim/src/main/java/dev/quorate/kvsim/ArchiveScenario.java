@@ -1,0 +1,50 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.raft.RaftConfig;
+import dev.quorate.sim.Faults;
+import dev.quorate.sim.Prng;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.SimConfig;
+import dev.quorate.types.ClusterVersion;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// The scenarios of the archive's control loop. Clients transfer money while every node runs the
+/// production drivers against an unreliable bucket, a reader follows the change feed, vShards move,
+/// and all nodes lose power at once.
+public enum ArchiveScenario implements CountingScenario {
+    /// The replicas have room for all changes, so there must be no gap.
+    ARCHIVE,
+
+    /// The replicas have little room, or the archive is replaced. Each gap must be reported.
+    ARCHIVE_GAPS;
+
+    @Override
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    @Override
+    public Map<String, Integer> playCounting(SimCluster cluster) {
+        SimBank bank = new SimBank(cluster);
+        ArchiveRun run = new ArchiveRun(bank, this == ARCHIVE_GAPS);
+        Prng random = bank.random;
+        SimConfig drawn = StoreScenario.STORE_CALM.config(random);
+        // a replica that is new, or has fetched a snapshot, has no recording
+        SimConfig config =
+                this == ARCHIVE
+                        ? drawn.resized(3, 2).withRaftLimits(RaftConfig.Limits.DEFAULT)
+                        : drawn.resized(drawn.nodes(), 2);
+        Faults faults =
+                this == ARCHIVE
+                        ? random.pick(
+                                List.of(
+                                        Faults.NONE,
+                                        Faults.crashes(random),
+                                        Faults.partitions(random)))
+                        : StoreScenario.drawFaults(random);
+        cluster.create(bank, config, faults, 1, ClusterVersion.LATEST);
+        return bank.play("the archive", run::play);
+    }
+}

@@ -1,0 +1,109 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.changes.ChangeFeed;
+import dev.quorate.changes.ChangesGoneException;
+import dev.quorate.changes.FeedChange;
+import dev.quorate.changes.FeedPage;
+import dev.quorate.changes.FeedTransaction;
+import dev.quorate.node.changes.ArchiveFeed;
+import dev.quorate.types.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// Rebuilds a bank from the change feed, through any node. It often forgets the positions that it
+/// has not stored, as a killed reader does.
+final class SimFeedReader {
+    private static final long PAUSE_NANOS_MAX = 200_000_000;
+
+    private final SimBank bank;
+    private final Function<NodeId, ArchiveFeed> feeds;
+    private final Map<String, Long> balances = new TreeMap<>();
+    private String position = ChangeFeed.ALL;
+    private String stored = ChangeFeed.ALL;
+    private boolean isReading;
+
+    /// Before this time, changes may be repeated, and the total need not hold.
+    private Instant repeatedUntil = Instant.EPOCH;
+
+    /// The time of the last transaction since the position was forgotten.
+    private Instant last = Instant.EPOCH;
+
+    SimFeedReader(SimBank bank, Function<NodeId, ArchiveFeed> feeds) {
+        this.bank = bank;
+        this.feeds = feeds;
+    }
+
+    void start() {
+        StoreProcess process = isReading ? null : bank.anyProcess();
+        if (process != null) {
+            isReading = true;
+            process.spawn(() -> {
+                try {
+                    read(feeds.apply(process.id));
+                } finally {
+                    isReading = false;
+                }
+            });
+        }
+        bank.cluster.after(bank.random.nextLong(PAUSE_NANOS_MAX), this::start);
+    }
+
+    private void read(ArchiveFeed feed) {
+        if (bank.random.chance(0.2)) {
+            position = stored;
+            last = Instant.EPOCH;
+        }
+        try {
+            if (position.equals(ChangeFeed.ALL)) {
+                balances.clear();
+            }
+            FeedPage page = feed.read(position, _ -> true, Duration.ZERO, () -> false);
+            for (FeedTransaction transaction : page.transactions()) {
+                apply(transaction);
+                stored = bank.random.chance(0.3) ? transaction.position() : stored;
+            }
+            position = page.position();
+            stored = bank.random.chance(0.3) ? position : stored;
+        } catch (ChangesGoneException _) {
+            bank.count("readers that begin again");
+            position = ChangeFeed.ALL;
+            stored = ChangeFeed.ALL;
+            last = Instant.EPOCH;
+        } catch (IOException | ArchiveFeed.Off failed) {
+            bank.cluster.event("the reader failed: " + failed.getMessage());
+        }
+    }
+
+    private void apply(FeedTransaction transaction) {
+        for (FeedChange change : transaction.changes()) {
+            balances.put(change.key().toString(), Long.parseLong(String.valueOf(change.value())));
+        }
+        if (!transaction.isSnapshot()) {
+            if (!transaction.time().isAfter(last)) {
+                throw bank.cluster.unsafe("the feed gives " + transaction + " after " + last);
+            }
+            last = transaction.time();
+            if (!last.isBefore(repeatedUntil)) {
+                bank.requireTotal("the feed at " + last, balances);
+                bank.count("followed transactions");
+            }
+        }
+        repeatedUntil = Collections.max(List.of(repeatedUntil, transaction.time()));
+    }
+
+    boolean hasReached(long micros) {
+        return position.matches("\\d+") && Long.parseLong(position) > micros;
+    }
+
+    void require(Map<String, Long> expected) {
+        if (!balances.equals(expected)) {
+            throw bank.cluster.unsafe("the feed gives " + balances + " instead of " + expected);
+        }
+    }
+}

@@ -35,5 +35,11 @@ if [ -z "${QUORATE_TEST_SERVERS:-}" ]; then
     export QUORATE_TEST_SERVERS
 fi
 
+# SeaweedFS is the S3 server of the tests. Debian does not have it.
+if [ -z "${QUORATE_TEST_WEED:-}" ] && command -v micromamba >/dev/null; then
+    export QUORATE_TEST_WEED=$PWD/target/programs/seaweedfs/bin/weed
+    [ -x "$QUORATE_TEST_WEED" ] || micromamba create -q -y -p "${QUORATE_TEST_WEED%/bin/weed}" -c conda-forge 'seaweedfs>=4.18' || exit 1
+fi
+
 [ -n "${QUORATE_TEST_DATA:-}" ] || [ ! -d ../shared/data ] || QUORATE_TEST_DATA=../shared/data
 [ -z "${QUORATE_TEST_DATA:-}" ] || export QUORATE_TEST_DATA="$(readlink -f "$QUORATE_TEST_DATA")"

@@ -1,0 +1,128 @@
+package dev.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.admin.NodeAdmin;
+import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminClient;
+import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminRequests.BackupTarget;
+import dev.quorate.admin.http.AdminToken;
+import dev.quorate.changes.ChangeFeed;
+import dev.quorate.changes.FeedBytes;
+import dev.quorate.changes.FeedChange;
+import dev.quorate.changes.FeedFilter;
+import dev.quorate.changes.FeedPage;
+import dev.quorate.changes.FeedTransaction;
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.Sorted;
+import dev.quorate.message.Write;
+import dev.quorate.node.Quorate;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// An application follows its entities on its own node.
+@Tag("full")
+class EntityFeedTest {
+    private static final Sorted<String, Long> ITEMS = Sorted.of("items", String.class, Long.class);
+    private static final Entity<Long> CART =
+            Entity.of("cart", 0L)
+                    .with(ITEMS)
+                    .onWrite(
+                            Put.class,
+                            (cart, put) -> {
+                                cart.put(ITEMS, put.item(), put.count());
+                                return cart.set(7L);
+                            })
+                    .onWrite(
+                            Drop.class,
+                            (cart, _) -> {
+                                cart.delete();
+                                return 0L;
+                            });
+    private static final Entity<Long> OTHER =
+            Entity.of("other", 0L).onWrite(Drop.class, (other, _) -> other.set(1L));
+
+    record Put(String item, long count) implements Write<Long> {}
+
+    record Drop() implements Write<Long> {}
+
+    private static String text(FeedTransaction transaction, FeedChange change) {
+        List<List<FeedBytes>> values =
+                change.parts().stream()
+                        .flatMap(part -> part.elements().stream())
+                        .map(FeedChange.Element::values)
+                        .toList();
+        return "%s %s %s %s %s"
+                .formatted(
+                        transaction.isSnapshot(),
+                        change.key(),
+                        change.type(),
+                        change.value(),
+                        values);
+    }
+
+    @Test
+    void aReaderGetsThePresentEntitiesOfItsTypeAndThenTheirChanges(@TempDir Path directory)
+            throws IOException {
+        Path home = directory.resolve("node");
+        try (Quorate node = Quorate.startSingle(home, Entities.of(CART, OTHER));
+                NodeAdmin admin =
+                        NodeAdmin.start(
+                                node,
+                                home,
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+                AdminClient client = new AdminClient()) {
+            ChangeFeed feed = admin.changes(FeedFilter.entities("cart"));
+            assertThatThrownBy(() -> feed.read(ChangeFeed.NOW, Duration.ZERO))
+                    .hasMessageContaining("--continuous");
+            node.entity(CART, "ada").ask(new Put("tea", 1));
+            client.call(
+                    new AdminEndpoint(admin.url(), AdminToken.read(home)),
+                    AdminApi.ARCHIVE_START,
+                    new BackupTarget(directory.resolve("backups").toString()));
+            await("the first backup")
+                    .atMost(Clusters.READY)
+                    .ignoreException(UncheckedIOException.class)
+                    .until(() -> !feed.read(ChangeFeed.ALL, Duration.ZERO).position().isEmpty());
+
+            // the same size and value: only the element changes
+            node.entity(CART, "ada").ask(new Put("tea", 2));
+            node.entity(OTHER, "ada").ask(new Drop());
+            node.entity(CART, "ada").ask(new Drop());
+
+            List<String> found = new ArrayList<>();
+            AtomicReference<String> position = new AtomicReference<>(ChangeFeed.ALL);
+            await("the deletion")
+                    .atMost(Clusters.READY)
+                    .pollInSameThread()
+                    .until(() -> {
+                        FeedPage page = feed.read(position.get(), Duration.ofSeconds(1));
+                        page.transactions()
+                                .forEach(one ->
+                                        one.changes()
+                                                .forEach(change -> found.add(text(one, change))));
+                        position.set(page.position());
+                        return found.toString().contains("none");
+                    });
+            assertThat(found)
+                    .containsExactly(
+                            "true ada entity 7 [[1]]",
+                            "false ada entity 7 [[2]]",
+                            "false ada none null []");
+        }
+    }
+}

@@ -110,18 +110,7 @@ final class RacingPrograms {
             cluster.storm(0.4);
             phase++;
             cluster.simulation().heal();
-            cluster.await(
-                    "rest",
-                    LIMIT,
-                    () ->
-                            nodes.isIdle()
-                                            && dropping == 0
-                                            && cluster.view()
-                                                    .vshardMoves()
-                                                    .equals(VShardMoves.EMPTY)
-                                            && cluster.simulation().converged()
-                                    ? ""
-                                    : "clients or moves");
+            cluster.await("rest", LIMIT, () -> isAtRest() ? "" : "clients, moves or elections");
             NAMES.forEach(this::check);
             if (cluster.simulation().snapshotsInstalled() > 0) {
                 reached.add("snapshot");
@@ -129,6 +118,16 @@ final class RacingPrograms {
         } finally {
             nodes.close();
         }
+    }
+
+    private boolean isAtRest() {
+        return nodes.isIdle()
+                && dropping == 0
+                && cluster.view().vshardMoves().equals(VShardMoves.EMPTY)
+                && cluster.simulation().converged()
+                && SimTableNodes.VSHARDS.toList().stream()
+                        .map(cluster.view().routing()::groupOf)
+                        .allMatch(group -> cluster.simulation().leader(group).isPresent());
     }
 
     private void repeat(int endPhase, long millisMax, Runnable action) {

@@ -13,6 +13,7 @@ import dev.quorate.node.archive.BackupSchedule;
 import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ClusterExport;
+import dev.quorate.node.objects.Keyring;
 import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.PrintableText;
@@ -146,10 +147,19 @@ public final class BackupJobs implements AutoCloseable {
                             ? 0
                             : new BackupRetention(catalog, drafts)
                                     .keepLatest(node.view().cluster(), keep);
-            return deleted == 0 ? result : result + " Older backups deleted: " + deleted + ".";
+            return result + remarks(target, catalog.keys(), deleted);
         } finally {
             Files.deleteIfExists(writing);
         }
+    }
+
+    private String remarks(TargetAddress target, Keyring keys, int deleted) {
+        BackupSchedule schedule = duties.schedule();
+        return (keys.id().isEmpty() ? "" : " It is encrypted with key " + keys.id() + ".")
+                + (deleted == 0 ? "" : " Older backups deleted: " + deleted + ".")
+                + (schedule == null || !schedule.target().equals(target)
+                        ? ""
+                        : " The cluster repeats it on its schedule.");
     }
 
     private void noteSuccess() {

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Writes the files of a backup into a draft. A file that is equal to one of an earlier backup
-/// becomes a link to it, where the store has links. So each backup is complete by itself, and any
-/// of them may be deleted. Several vShards may be written at a time.
+/// becomes a link to it, where the store has links. So each backup is self-contained, and any of
+/// them may be deleted. Several vShards may be written at a time.
 public final class BackupFiles {
     private static final Logger LOG = LoggerFactory.getLogger(BackupFiles.class);
 

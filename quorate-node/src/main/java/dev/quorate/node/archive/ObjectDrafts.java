@@ -80,7 +80,7 @@ public final class ObjectDrafts implements BackupDrafts {
         @Override
         public ObjectStore publish(Bytes description) throws IOException {
             mayBeComplete = true;
-            // the mark of an abandoned backup is not kept for ever
+            // the mark of an abandoned backup is deleted after a while
             if (files.read(BEGUN) == null || !files.create(BackupDescription.FILE, description)) {
                 throw new BackupFailed(
                         "another node has deleted "

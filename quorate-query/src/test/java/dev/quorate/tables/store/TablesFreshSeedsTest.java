@@ -1,6 +1,7 @@
 package dev.quorate.tables.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.CommitSeed;
@@ -57,6 +58,13 @@ class TablesFreshSeedsTest {
             var _ = run(seed);
         }
         assertThat(reached).containsAll(all);
+    }
+
+    /// Its replicas converge while an election is under way.
+    @Test
+    @Tag("full")
+    void aSeedThatOnceFailedPasses() {
+        assertThatCode(() -> run(855_657_183_375_367L)).doesNotThrowAnyException();
     }
 
     @Test

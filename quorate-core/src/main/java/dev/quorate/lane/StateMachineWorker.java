@@ -43,6 +43,10 @@ import org.jspecify.annotations.Nullable;
 /// keeps the group's effects, and retries them until there is space (rule R8).
 ///
 /// The states of machines that keep nothing durable themselves are saved in a [StateStore].
+///
+/// Small entries may have large results, so a machine gets a batch in parts (`applyFirst`); the
+/// store and services stop at 4 MiB of results. Results that no request of this node awaits are
+/// dropped after each part.
 public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private static final int COALESCED_MAX = 64;
     private static final long FULL_RETRY_NANOS = 200_000_000;

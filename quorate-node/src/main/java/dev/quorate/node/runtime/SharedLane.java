@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// and becomes the owner when a call takes long. The former owner finishes that call, returns the
 /// worker to the lane, and ends.
 ///
+/// A call counts as long after 5 to 10 ms. A lane takes over from up to 32 long calls at a time,
+/// and only for machines that may change threads, as those of the store do. All workers flush at
+/// the same times.
+///
 /// @param <T> one piece of work
 final class SharedLane<T> {
     /// The spare thread takes over when it sees the same call twice, at this interval.

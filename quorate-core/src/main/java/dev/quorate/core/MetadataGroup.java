@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The complete state is stored on disk from time to time, as one durable unit with its index (rule
 /// R3), so that the log can be compacted and a restart replays only the entries after it.
+///
+/// The state is stored after every 4,096 entries, and when the journal exceeds its budget.
 final class MetadataGroup implements Applier, MetadataListener {
     private static final long NO_REQUEST = 0;
 

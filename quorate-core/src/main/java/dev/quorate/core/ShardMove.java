@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// A vShard that changes faster than it is copied is frozen again and again, with ever shorter
 /// times for writes in between. A cancellation takes effect in the source's log, before the target
 /// is asked to discard anything.
+///
+/// Copied keys do not expire in the target before `Activate`.
 final class ShardMove {
     /// What to do next.
     sealed interface Action {

@@ -17,6 +17,7 @@ public final class IssuedNumbers {
     /// More than the lost entries can have issued, unless an application takes ranges of this size.
     public static final long GAP = 1L << 40;
 
+    /// Written by a recovery: sequences continue above it, and fencing tokens add it.
     private static final String FLOOR = "cluster.number-floor";
 
     /// Like [#FLOOR], only for fencing tokens: restored data may contain those of another cluster.

@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every kind keeps the encoded fields that this build does not know, so that data of a newer build
 /// is not lost when an older one passes the entry on.
+///
+/// A *command* takes effect when it is applied. A *report*, such as `ReportConfiguration`,
+/// `RemoveMember`, `ReportQuarantine`, `ReassignVShard` or `LeadershipTransfer`, records what
+/// another group's log has decided (rule R17). It never changes that group, and only a newer report
+/// replaces an older one.
 public sealed interface MetadataEntry
         permits MetadataEntry.Batch,
                 MetadataEntry.CatalogDdl,

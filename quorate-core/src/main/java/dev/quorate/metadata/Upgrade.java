@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// Decides when the cluster switches to a newer version of its formats: only after every node
 /// supports it. Until then each node can return to its old build; afterwards the old build is
 /// refused.
+///
+/// An old build is refused by the format version of the node's `catalog` file, by the entries
+/// `Join` and `Rejoin`, and by the links of other nodes.
 public final class Upgrade {
     /// Value of [ClusterSettings#UPGRADE_FINALIZE] that keeps the old version until an operator
     /// changes it.

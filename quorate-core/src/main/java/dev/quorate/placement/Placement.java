@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// one is removed, and a healthy replica moves only to balance the cluster. So no step makes a
 /// group fall below its replication factor, whichever node takes it and whenever. Equal views give
 /// equal steps; a balanced cluster gives none.
+///
+/// A replica that must go but has no target is removed only if enough others remain.
 public final class Placement {
     /// Value of [ClusterSettings#PLACEMENT] that stops all steps except those that add nodes to
     /// group 0 as learners.

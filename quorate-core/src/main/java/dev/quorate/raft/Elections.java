@@ -15,6 +15,11 @@ import dev.quorate.types.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
 /// Elections: §5.2, §5.4.1, and thesis §9.6 for pre-votes.
+///
+/// A replica does not campaign while it installs a snapshot, after the group has removed it, or
+/// while its node stops, unless it is alone. With a wrong clock or a nearly full disk it leaves two
+/// elections to the others. A candidate whose timeout has passed starts a pre-vote, and still
+/// counts the votes of its current term.
 final class Elections {
     /// Timeouts without a leader after which a replica without state campaigns.
     private static final int WITHOUT_STATE_TIMEOUTS = 10;

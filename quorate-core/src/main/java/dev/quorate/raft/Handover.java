@@ -4,6 +4,10 @@ package dev.quorate.raft;
 ///
 /// The leader accepts no proposals until the follower has the whole log; then it asks the follower
 /// to campaign at once. If the follower is not elected before the deadline, the leader continues.
+///
+/// The follower campaigns only if a quorum replies to its pre-vote within half an election timeout.
+/// The deadline is one election timeout, plus the time of four writes if the follower may be
+/// campaigning.
 final class Handover {
     private final Progress follower;
     private final long deadlineNanos;

@@ -11,6 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The leader's work at every heartbeat: sends heartbeats, checks whether a quorum still answers,
 /// and hands over leadership if another replica should lead.
+///
+/// The quorum check counts heartbeats without a reply, not elapsed time, because the leader's own
+/// process may have paused. The successor is a voter that responds, has a correct clock, reports no
+/// problem and has the longest log. If all disks are short of space, the leader stays, serves reads
+/// and refuses writes.
+///
+/// Heartbeats also carry the index up to which logs may be compacted. Entries after a snapshot that
+/// a follower is fetching, or has just installed, are kept.
 final class HeartbeatRounds {
     /// A leader steps down after so many election timeouts without a quorum. Another one may have
     /// been elected before, which is safe. If there is none, because the followers are only slow, a

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// A replica's log: the start of every term, and the latest entries in memory.
 ///
 /// The entries in memory are always a suffix of the log; older ones are on disk.
+///
+/// By default, applied entries stay in memory up to 1 MiB per group, and all logs of a node up to a
+/// sixteenth of the heap.
 final class Log {
     private LogPosition compacted;
     private final ArrayList<TermStart> terms;

@@ -9,6 +9,10 @@ import java.util.List;
 
 /// Sends followers the entries that they lack (§5.3): from memory or, if older, from disk.
 /// Followers that need entries removed by compaction get a snapshot (thesis §5.1).
+///
+/// A rejection names the last index that may match, and both sides skip whole terms, so a
+/// divergence costs one round trip per term. A restarted follower has verified nothing against the
+/// leader, and asks for a probe.
 final class LogReplication {
     private final Replica replica;
     private final Log log;

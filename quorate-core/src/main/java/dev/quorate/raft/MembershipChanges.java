@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// ```text
 /// simple ─► joint (outgoing still counts) ─► [hand over if the leader is removed] ─► simple
 /// ```
+///
+/// No change begins before the leader has committed an entry of its own term. Learners come and go
+/// without a joint configuration. A replica that a change removes may campaign until the change is
+/// committed, since it may be the only one with that entry. It gets the log until it has confirmed
+/// its removal, or has been silent for two election timeouts.
 final class MembershipChanges {
     /// Number of failed hand-overs after which a leader that is being removed completes the change
     /// itself.

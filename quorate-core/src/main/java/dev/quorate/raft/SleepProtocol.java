@@ -21,6 +21,10 @@ import java.util.Set;
 ///
 /// A request, a message, or the end of the other node's support wakes a replica. Sleep proves
 /// nothing about the leader: there is no lease, so that the first read needs a confirmation round.
+///
+/// At a heartbeat, a leader whose followers have applied everything sends `Sleep` instead. They
+/// agree if they are complete and their node supports the leader's node. The leader sleeps if all
+/// agree before the next heartbeat. A group does not sleep if the build of a member lacks `Sleep`.
 final class SleepProtocol {
     /// Election timeouts without a request after which a group is idle.
     private static final int IDLE_TIMEOUTS = 5;

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// After a crash that follows the mark, the restore continues. Until the end, the replica neither
 /// serves reads nor campaigns, and accepts no entries. If the restore fails, a snapshot is fetched
 /// again. A stopped state machine is repaired in the same way (rule R9).
+///
+/// Entries after the snapshot are kept if the log contains its position with the same term, and
+/// deleted otherwise. While the state machine is stopped, the replica accepts entries until four
+/// times `raft.keep-entries` wait.
 final class SnapshotInstaller {
     /// Each snapshot that does not repair the state machine doubles the wait for the next one; this
     /// limits the doublings.

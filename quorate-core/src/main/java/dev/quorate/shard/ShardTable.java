@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The vShards of a group that have moved or are moving, and the decision on each [ShardChange].
 /// Depends only on the group's log (rule R17).
+///
+/// A lagging replica may have no row of a vShard that its group has received. It then refuses
+/// reads, unless group 0 shows that the group has always owned the vShard. Linearizable and lease
+/// reads skip that check until the first move.
 public final class ShardTable {
     /// The attempt under which a restore closes a vShard; those of moves are higher.
     private static final long CLOSED_BY_RESTORE = 1;

@@ -10,6 +10,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The rules for the removal of unused settings.
+///
+/// Once half of the quota is taken, `DropUnusedSettings` frees deleted settings and users, and the
+/// constraints of removed groups.
 public final class SettingRules {
     private SettingRules() {}
 

@@ -24,6 +24,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for the transitions of join tokens; depend only on the state and log time.
+///
+/// A token can be bound to 16 keys in turn. When the table is full, a new token replaces the one
+/// that ended first.
 final class TokenRules {
     private TokenRules() {}
 

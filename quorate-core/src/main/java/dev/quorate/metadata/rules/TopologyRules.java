@@ -26,6 +26,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for changes of the topology.
+///
+/// `FinishDecommission` and `Leave` are rejected while a group still lists the node.
 public final class TopologyRules {
     private TopologyRules() {}
 

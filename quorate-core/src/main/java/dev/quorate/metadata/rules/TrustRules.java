@@ -20,6 +20,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for changes of the trusted authorities.
+///
+/// A retired CA cannot be staged again.
 final class TrustRules {
     private TrustRules() {}
 

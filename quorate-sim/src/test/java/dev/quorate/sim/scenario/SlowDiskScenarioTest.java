@@ -15,6 +15,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Disks that are slow on all nodes: elections take longer, but succeed.
+///
+/// The next leader is expected within one second plus the time of ten writes, which allows for a
+/// split vote, and its first commit after three more.
 class SlowDiskScenarioTest {
     @ParameterizedTest
     @CsvSource({"3, 480", "3, 1000", "3, 2000", "5, 480", "5, 1000", "5, 2000"})

@@ -22,6 +22,8 @@ import redis.clients.jedis.JedisCluster;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// Clients fill the disks of real nodes with their data (ADR 77).
+///
+/// Checks rule R8.
 @Tag("full")
 class DiskReserveIT {
     private static final int VALUE_BYTES = 128 << 10;

@@ -17,6 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the manual for operators: the page that leads from the package to a secured cluster, and on
 /// that cluster the commands of the other pages.
+///
+/// The machines are six network namespaces, each behind a firewall with only the guide's ports, and
+/// with a stand-in for systemd. The installation of Java and of the package is not run.
 @EnabledOnOs(OS.LINUX) // network namespaces
 @Tag("full")
 class SecuredClusterIT {

@@ -21,6 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The driver of a move, on the real tables of both groups. Each step takes 10 ms.
+///
+/// Checks rule R16.
 class MoveDriverTest {
     private static final VShardId V = new VShardId(7);
     private static final GroupId FROM = new GroupId(1);

@@ -20,6 +20,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Rule R34: no limit on load refuses the steps that end a lock.
+///
+/// Rule R34: otherwise waiting requests would block the release that they wait for.
 class ReleaseAdmissionTest {
     private static final GroupId GROUP = new GroupId(1);
     private static final Attempt ATTEMPT =

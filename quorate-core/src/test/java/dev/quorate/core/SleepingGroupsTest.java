@@ -10,6 +10,7 @@ import dev.quorate.types.NodeId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/// Checks rule R13.
 class SleepingGroupsTest {
     private static final int GROUPS = 5;
     private static final GroupId G1 = new GroupId(1);

@@ -174,6 +174,8 @@ class JoinTokenPolicyTest {
 
     /// A hundred nodes present the same token to nodes with outdated views, and answers are lost.
     /// At no time are two keys with a certificate valid.
+    ///
+    /// Rule R23: a lost reply must not let one token admit two nodes.
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
     void atMostOneOfAHundredPresentersIsValidAtAnyTime(long seed) {

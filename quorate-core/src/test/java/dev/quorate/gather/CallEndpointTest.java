@@ -33,6 +33,7 @@ class CallEndpointTest {
         return Bytes.utf8(String.valueOf(content).repeat(16));
     }
 
+    /// Rule Q6: links drop frames, and also carry Raft's appends.
     @Test
     void pagesArePulledWithinAWindowAndOnlyFromOneExecution() {
         caller.step(0, new CallEndpoint.Input.Begin(7, RECEIVER, Bytes.EMPTY, SECOND));
@@ -48,6 +49,7 @@ class CallEndpointTest {
                         new CallEndpoint.Effect.Replied(7, 201, Bytes.utf8("a".repeat(17 * 16))));
     }
 
+    /// Rule Q5: callers may die, and an interrupt would close Lucene's files.
     @Test
     void aRepeatedRequestRunsOnceAndEndsWhenItsCallerIsSilent() {
         var request =

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/// Rule Q14: otherwise the views would have no point in time in common.
 class CutValidationTest {
     private final CutValidation validation = new CutValidation();
 

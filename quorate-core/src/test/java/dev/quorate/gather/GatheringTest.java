@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/// Rule Q8: unlimited hedges would overload a slow cluster.
 class GatheringTest {
     private static final NodeId N1 = new NodeId(1);
     private static final NodeId N2 = new NodeId(2);
@@ -58,6 +59,7 @@ class GatheringTest {
         return gathering.step(nanos, new Gathering.Input.Wakeup());
     }
 
+    /// Rule Q2: results that were combined cannot be subtracted again.
     @Test
     void aSlowRequestIsHedgedAndAnOverlappingAnswerIsDroppedWhole() {
         IntStream.range(0, 20).forEach(_ -> hedges.requested());
@@ -71,6 +73,7 @@ class GatheringTest {
         assertThat(wake(2 * SECOND)).containsExactly(ask(2, N1, BOTH.minus(FIRST)));
     }
 
+    /// Rule Q3: callers would overlook a flag that marks a result as incomplete.
     @Test
     void withoutCreditNothingIsHedgedAndTheDeadlineNamesWhatIsMissing() {
         wake(0);
@@ -79,6 +82,7 @@ class GatheringTest {
                 .containsValue(BOTH);
     }
 
+    /// Rule Q11: nodes differ during a rolling upgrade.
     @Test
     void aNodeWithoutTheFunctionIsReplacedAndNotAskedAgain() {
         Outcome.Rejected unsupported =

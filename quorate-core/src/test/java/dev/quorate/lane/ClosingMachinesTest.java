@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/// Rule Q4: otherwise a query would read freed memory.
 class ClosingMachinesTest {
     @Test
     void aMachineClosesAfterItsReadersAndItsEffectsFollowInOrder() {

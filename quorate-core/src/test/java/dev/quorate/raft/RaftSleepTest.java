@@ -11,6 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// A leader that waits for the last follower's agreement to sleep.
+///
+/// Checks rule R13.
 class RaftSleepTest {
     private static final SleepAgreed AGREED = new SleepAgreed(1, 1);
 

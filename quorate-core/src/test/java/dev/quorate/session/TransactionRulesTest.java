@@ -108,6 +108,7 @@ class TransactionRulesTest {
         machine = new SessionedMachine(state);
     }
 
+    /// Rule R26: the holder's writes would overwrite any other change of a locked slot.
     @Test
     void onlyTheHolderChangesALockedSlotAlsoAfterARestart() {
         GrantId grant = lock(FIRST, 0);
@@ -132,6 +133,7 @@ class TransactionRulesTest {
         return new Lock(attempt, 1, LockSet.ofKeys(LockSet.keyOf(0, Bytes.utf8(key))), List.of());
     }
 
+    /// Rule L2: otherwise one release would resume the timers of another holder.
     @Test
     void grantsOnKeysShareASlotUntilEachHasEnded() {
         GrantId first = lockKey(FIRST, "a");
@@ -187,6 +189,7 @@ class TransactionRulesTest {
         assertThat(locks().answer(second, index, _ -> true).verdict()).isEqualTo(Verdict.LOST);
     }
 
+    /// Rule R28: otherwise a late commit would follow a release.
     @Test
     void anAbortDecidesUntilTheCommitExpires() {
         GrantId grant = lock(FIRST, 0);
@@ -198,6 +201,7 @@ class TransactionRulesTest {
         assertThat(state.writes).isEmpty();
     }
 
+    /// Rule R29: otherwise writes would be lost or repeated.
     @Test
     void anOpenCommitStaysUntilItIsClosedAndThenNothingRemains() {
         verdict(commit(lock(FIRST, 0)));
@@ -242,6 +246,7 @@ class TransactionRulesTest {
         assertThat(locks().table().keptBytes()).isZero();
     }
 
+    /// Rule R32: otherwise two groups would decide one transaction.
     @Test
     void aHomeMovesOnlyWithoutLocksAndOpenCommitsAndTakesItsDecisionsAlong() {
         ShardChange freeze = new ShardChange.Freeze(HOME, 1, 1);
@@ -287,6 +292,8 @@ class TransactionRulesTest {
                 .isEqualTo(EntryResult.Moved.PAUSED);
     }
 
+    /// Rule R30: the transaction may already have committed in another group. Rule R33: otherwise a
+    /// point-in-time restore could contain half of a transaction.
     @Test
     void readsWaitForWriteGrants() {
         lock(attempt(3, 250), 1);

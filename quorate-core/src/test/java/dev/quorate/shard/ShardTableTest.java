@@ -103,6 +103,7 @@ class ShardTableTest {
         assertThat(source.apply(new ShardChange.Restore(V, 90))).as("moving").isEqualTo(REFUSED);
     }
 
+    /// Rule R16: if two logs decided a move, a vShard could get two owners.
     @Test
     void ownershipPassesFromOneGroupToTheOther() {
         assertThat(target.apply(new ShardChange.Receive(V, 50, 1))).isEqualTo(DONE);

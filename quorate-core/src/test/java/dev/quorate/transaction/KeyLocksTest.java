@@ -54,6 +54,7 @@ class KeyLocksTest {
                 .toList();
     }
 
+    /// Rule L1: a missed conflict would lose updates.
     @Test
     void indexAndQueueAgreeWithAComparisonOfAllKeys() {
         Random random = new Random(1);
@@ -120,6 +121,7 @@ class KeyLocksTest {
         assertThat(requested()).containsExactly(LockSet.of(SlotSet.of(0)));
     }
 
+    /// Rule L3: otherwise a run would use a key without its lock.
     @Test
     void aRunThatNeedsAWholeSlotRestartsWithSlots() {
         begin(LockSet.ofKeys(A, C));
@@ -148,6 +150,7 @@ class KeyLocksTest {
         assertThat(port.next().entry()).isEqualTo(new TransactionEntry.Finish(grant));
     }
 
+    /// Rule L4: otherwise the write could starve, or deadlock with transactions.
     @Test
     void aRequestBehindAWriteWoundsTheHoldersOfOtherKeys() {
         LockTable table = new LockTable(List.of());

@@ -41,6 +41,7 @@ class LeaderDutiesTest {
         return grant;
     }
 
+    /// Rule R27: a grant that ends by timeout could leave half of a transaction, or lose an update.
     @Test
     void aWriteGrantEndsOnlyWhenItsHomeSaysSo() {
         grant(0);

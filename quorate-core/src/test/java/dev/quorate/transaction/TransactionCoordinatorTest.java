@@ -81,6 +81,8 @@ class TransactionCoordinatorTest {
         coordinator.received(SELF, new GrantMessage(GrantMessage.Kind.YIELD, grant));
     }
 
+    /// Rule R31: otherwise a reply could come from a state that never existed, or a body could take
+    /// effect twice.
     @Test
     void evenABodyWithoutWritesWaitsForItsCommit() {
         GrantId grant = lockTwo(0);
@@ -120,6 +122,7 @@ class TransactionCoordinatorTest {
         assertThat(done.getFirst().failure()).isInstanceOf(Outcome.Unknown.class);
     }
 
+    /// Checks rule R27.
     @Test
     void aYieldRunsTheBodyAgain() {
         GrantId grant = lockTwo(0);

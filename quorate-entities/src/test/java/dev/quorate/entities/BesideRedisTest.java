@@ -30,6 +30,7 @@ class BesideRedisTest {
     private static final Entity<Long> HITS =
             Entity.of("hits", 0L).onWrite(Hit.class, (one, _) -> one.set(one.get() + 1));
 
+    /// Rule K7: otherwise `FLUSHALL` would delete entities.
     @Test
     void redisNeitherNamesListsCountsNorFlushesEntities() {
         try (KvStateMachines redis = KvStateMachines.memory();

@@ -187,6 +187,7 @@ class EntityMachineTest {
                         });
     }
 
+    /// Rule K4: otherwise an older program would drop fields.
     @Test
     void anOldProgramCannotReplaceTheFieldsOfANewerOne() {
         run(storing(new Marked(1, 1)));
@@ -212,6 +213,7 @@ class EntityMachineTest {
                 .hasMessageContaining("stars");
     }
 
+    /// Rule K8: otherwise the replica would skip what others apply.
     @Test
     void aReplicaWithoutTheHandlerOfAMessageOrTimerStops() {
         run(

@@ -146,6 +146,7 @@ class HandlerTest {
                 () -> type.with(Sorted.of("d", Double.class, Long.class)));
     }
 
+    /// Rule K5: otherwise results would depend on a replica's speed or cache.
     @Test
     void limitsCountTheBytesOfOneCall() {
         assertUndone(
@@ -170,6 +171,7 @@ class HandlerTest {
                                 }));
     }
 
+    /// Rule K1: a handle that outlives its call could change rows outside the log.
     @Test
     void aHandleEndsWithItsCallAndAReadCannotWrite() {
         List<EntityHandle<String>> leaked = new ArrayList<>();

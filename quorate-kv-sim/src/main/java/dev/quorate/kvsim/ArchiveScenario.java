@@ -13,11 +13,20 @@ import java.util.Map;
 /// The scenarios of the archive's control loop. Clients transfer money while every node runs the
 /// production drivers against an unreliable bucket, a reader follows the change feed, vShards move,
 /// and all nodes lose power at once.
+///
+/// Every write must become restorable, and an intact backup must always remain.
 public enum ArchiveScenario implements CountingScenario {
     /// The replicas have room for all changes, so there must be no gap.
+    ///
+    /// Rule B1: otherwise the schedule would end with its node. Rule B2: otherwise damage would be
+    /// found only at the restore.
+    ///
+    /// Checks rules A1, A2 and A6.
     ARCHIVE,
 
     /// The replicas have little room, or the archive is replaced. Each gap must be reported.
+    ///
+    /// Rule A5: otherwise a gap would go unnoticed.
     ARCHIVE_GAPS;
 
     @Override

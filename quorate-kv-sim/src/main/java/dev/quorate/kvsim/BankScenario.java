@@ -15,8 +15,13 @@ import java.util.TreeMap;
 
 /// The scenarios that run operations during transactions across groups. Clients transfer money
 /// while vShards move, changes are archived and backups are taken.
+///
+/// The total must hold in every backup and at every archived point in time. Without faults the
+/// archive must have no gap. No lock may remain, and no view of a crashed backup or check.
 public enum BankScenario implements CountingScenario {
     /// At the end a backup is restored, under faults and while transactions lock slots.
+    ///
+    /// Checks rules R33 and L5.
     BANK,
 
     /// A majority is lost, and `quorate recover` continues with survivors that may lag.

@@ -17,8 +17,16 @@ import java.util.Map;
 
 /// The scenarios that run the production client against the production listeners, with entities or
 /// with a service, while vShards move.
+///
+/// Histories must be linearizable, each write must apply once, watches must have no gap, and the
+/// loss of a lock must be reported before its successor begins.
 public enum ClientScenario implements CountingScenario {
     /// Faults of nodes; lost and late replies; clients that pause, crash and have wrong clocks.
+    ///
+    /// Rule C2: otherwise the caller would repeat a write that was applied. Rule C3: otherwise a
+    /// lock could have two holders.
+    ///
+    /// Checks rule C1.
     CLIENTS,
 
     /// Nodes restart one by one: every call succeeds, and no lock is lost.

@@ -16,6 +16,9 @@ import java.util.Map;
 
 /// Pipelining Redis clients use `MULTI`, `WATCH`, scripts, and multi-key and blocking commands
 /// across slots, while keys expire and vShards move.
+///
+/// A search must find one serial order for all replies; it gives up after 50,000 states. No lock or
+/// staged row may remain.
 public enum CrossSlotScenario implements CountingScenario {
     /// Crashes, partitions, pauses, and slow and full disks.
     STORE_SLOTS,
@@ -24,6 +27,8 @@ public enum CrossSlotScenario implements CountingScenario {
     /// With or without faults, and some values are too large for a log entry.
     STORE_LARGE,
     /// With or without faults, on many keys in two slots. Two of them have the same hash.
+    ///
+    /// Checks rule L1.
     STORE_KEYS,
     /// With or without faults, and every `MGET` of several slots reads views.
     STORE_VIEWS;

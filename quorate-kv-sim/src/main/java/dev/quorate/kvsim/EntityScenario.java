@@ -22,8 +22,15 @@ import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
 /// The scenarios that compare entities with a model, under faults and moves.
+///
+/// Replies, events and the final state must equal those of a `TreeMap`, and each timer must fire
+/// once.
 public enum EntityScenario implements CountingScenario {
     /// Writes, transactions, snapshots, timers and a watch.
+    ///
+    /// Rule K2: otherwise writes would be partial, or replicas would differ. Rule K3: otherwise
+    /// stored bytes would depend on the JVM or the program. Rule K6: otherwise a timer would fire
+    /// twice, or its changes would be lost.
     ENTITIES,
 
     /// At the end all entities are deleted, and the archive is restored to a point in time.
@@ -33,6 +40,9 @@ public enum EntityScenario implements CountingScenario {
     ENTITIES_ROLLOUT,
 
     /// A majority is lost, and `quorate recover` replays the handlers on survivors that may lag.
+    ///
+    /// Each entity must have the writes that the report promises. Without the application's
+    /// classes, the recovery must make the same repairs or refuse.
     ENTITIES_RECOVER,
 
     /// The backup of a service with timers is restored into a new cluster that hosts its adapter.

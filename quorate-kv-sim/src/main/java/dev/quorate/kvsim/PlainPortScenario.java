@@ -20,6 +20,8 @@ public enum PlainPortScenario implements CountingScenario {
     STORE_WIDE,
 
     /// Transactions use different keys of the same slots: [DisjointKeys].
+    ///
+    /// Checks rule L4.
     STORE_APART,
     /// Data fills the disks: [FullDisks].
     FULL_DISKS;

@@ -13,17 +13,28 @@ import java.util.Map;
 
 /// Gathers, streams, calls and jobs read unique items beside writes and transactions, while vShards
 /// move and groups are created and merged.
+///
+/// Each item must count once, or its vShard must be reported as missing. No view, reservation or
+/// file may remain.
 public enum QueryScenario implements CountingScenario {
     /// Faults of processes, links, disks and clocks; slow query threads.
     QUERIES,
     /// No faults: every query must be complete.
+    ///
+    /// Rule Q1: a group also holds rows that another group counts.
     QUERIES_CALM,
     /// Faults, with room for few queries and rows.
+    ///
+    /// Checks rules Q7 and Q10.
     QUERIES_TINY,
     /// No faults, but one node has no queries: every query must be complete.
     QUERIES_UPGRADE,
     /// Jobs at one moment whose views open before and after a chain of writes and moves, with late
     /// ends of transactions.
+    ///
+    /// Rule Q12: otherwise a job could see a later write without an earlier one.
+    ///
+    /// Checks rules Q13 and Q14.
     QUERIES_CUTS;
 
     @Override

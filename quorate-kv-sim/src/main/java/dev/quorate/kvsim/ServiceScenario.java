@@ -9,6 +9,9 @@ import java.util.Map;
 
 /// The scenarios that run the operations of the store on a service, with or without `MovableState`.
 /// Clients write while vShards move and backups are taken.
+///
+/// Each backup must be a consistent cut of data and catalog, and views that a crashed backup has
+/// left must be closed. The recovery runs with and without the application's classes.
 public enum ServiceScenario implements CountingScenario {
     /// The last backup is restored, under faults.
     SERVICE_RESTORE,

@@ -21,6 +21,8 @@ public enum StoreScenario implements CountingScenario {
     STORE,
 
     /// No faults: every call of a client without cluster support must succeed.
+    ///
+    /// The exception is `UNKNOWN` at the end of a merge.
     STORE_CALM,
 
     /// The cluster begins at an earlier version, and its nodes are upgraded one by one.

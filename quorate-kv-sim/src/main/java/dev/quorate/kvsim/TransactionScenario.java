@@ -16,6 +16,9 @@ import java.util.Map;
 
 /// Transactions append unique numbers to several lists, beside plain commands, timers and
 /// snapshots, while vShards move and groups are created and merged.
+///
+/// Checks rules R26 to R34: the dependencies must have no cycle, and no lock, open commit or staged
+/// row may remain.
 public enum TransactionScenario implements CountingScenario {
     /// Faults of processes, links, disks and clocks; late and repeated steps.
     TRANSACTIONS,
@@ -23,7 +26,7 @@ public enum TransactionScenario implements CountingScenario {
     TRANSACTIONS_CALM,
     /// Every limit of transactions and requests is one.
     TRANSACTIONS_TINY,
-    /// A coordinator or a leader is killed for ever, right after an entry.
+    /// A coordinator or a leader is killed permanently, right after an entry.
     TRANSACTIONS_KILL,
     /// The cluster begins at the previous version.
     TRANSACTIONS_UPGRADE;

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// VShards of the key–value store move to another group while clients write.
+///
+/// Rule R18: a resumed copy of commands would apply increments twice.
 class ShardMoveTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int KEYS = 3_000;

@@ -98,6 +98,7 @@ class InputTest {
                 .after(new Row(rows.columns(), Tuple.copyOf(_ -> null, rows.columns().size())));
     }
 
+    /// Rule Q9: otherwise results would depend on placement.
     @Test
     void nanAndNullComeLastInBothDirections() {
         List<Column> columns = List.of(Column.real("r"), Column.string("_key"));

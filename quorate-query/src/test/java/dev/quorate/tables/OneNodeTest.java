@@ -290,6 +290,7 @@ class OneNodeTest {
                 .hasSize(4);
     }
 
+    /// Rule Q10: otherwise jobs could deadlock, or mix states.
     @Test
     void aJobThatLosesAPartBeginsAgainTwiceAtMost() {
         int[] runs = {0};

@@ -28,6 +28,14 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /// One run of [Scenario#CLIENT_SESSIONS]: clients call each node's [RemoteCoordination].
+///
+/// Rule C4: otherwise a late copy of a command would take a lock that no client holds.
+///
+/// Checks rule C3.
+///
+/// Clocks are wrong, and one user is greedy. Tokens must rise, a lock must have one holder at a
+/// time, no session may be revived, and nothing may remain. 1,000 idle sessions may cost one entry
+/// per node and second.
 final class ClientSessionsRun implements RegisterApplication {
     private static final int ROUNDS = 2;
     private static final int IDLE_SESSIONS = 1_000;

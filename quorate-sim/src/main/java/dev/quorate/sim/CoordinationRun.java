@@ -27,6 +27,10 @@ import java.util.stream.LongStream;
 /// One run of [Scenario#COORDINATION]: a [CoordinationProcess] beside each node's core. Besides the
 /// usual faults, which are shorter than a session, nodes are away for long and proposals arrive
 /// very late.
+///
+/// No lease may be valid after its drain, a loss must be reported before the successor begins, no
+/// refused change may be applied, calls must keep their deadlines, and nothing may stay in the
+/// registry.
 final class CoordinationRun implements RegisterApplication {
     private static final int ROUNDS = 3;
 

@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
 /// The founders never hold memberships of two clusters; no identity is used by two disks; no member
 /// is replaced while it answers, or at the cost of a majority; observers never vote. After the
 /// faults there is one whole cluster, unless lost volumes have made that impossible.
+///
+/// Rule F1: otherwise the cluster would wait for a voter that cannot enrol. Rule F2: otherwise two
+/// clusters could be founded. Rule F4: otherwise a second process would evict a live member. Rule
+/// F5: otherwise a start would hang without showing a cause.
 final class FormationRun {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;

@@ -10,6 +10,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// The command `quorate sim messages`: prints what nodes send in clusters of several sizes.
+///
+/// `--groups` (5) and `--writes` (100 per second) are per node, and `--seconds` (10) is the length
+/// of each count.
 final class MessagesCommand {
     static final String NAME = "messages";
 

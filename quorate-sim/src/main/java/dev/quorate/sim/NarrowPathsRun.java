@@ -8,6 +8,8 @@ import java.util.List;
 
 /// Paths that begin to drop large packets silently, while keepalives still pass. The connections
 /// must give up that size, and then every client is served. Ordinary loss closes no connection.
+///
+/// The detector is the production class; QUIC's counters are a model.
 final class NarrowPathsRun {
     /// A connection is blocked only by its next message, and two followers exchange few.
     private static final Duration GIVE_UP = Duration.ofSeconds(15);

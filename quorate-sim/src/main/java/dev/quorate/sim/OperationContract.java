@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 /// ```java
 /// OperationContract.check(COUNT, machine.view(), filter);
 /// ```
+///
+/// Checks rule Q1.
 public final class OperationContract {
     private static final int ROUNDS = 20;
     private static final int PARTS_MAX = 12;

@@ -17,6 +17,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The scenarios of the simulator. Configuration and faults follow from the seed.
+///
+/// From cluster version 4 on, every scenario also compares replicas, and fails on a mismatch that
+/// no fault has caused.
 public enum Scenario {
     /// No faults, any configuration.
     CALM {
@@ -33,6 +36,8 @@ public enum Scenario {
         }
     },
     /// Crashes at every kind of moment.
+    ///
+    /// That includes points between two effects of a turn, and between two disk operations.
     CRASHES {
         @Override
         Simulation play(Draw draw) {
@@ -156,7 +161,7 @@ public enum Scenario {
             return shards(draw);
         }
     },
-    /// The cluster spreads an uneven load: moves vShards and splits groups by itself, with all
+    /// The cluster spreads an uneven load: moves vShards and splits groups automatically, with all
     /// kinds of faults.
     BALANCE {
         @Override
@@ -203,6 +208,8 @@ public enum Scenario {
     },
     /// A bank of services with timers and watches uses transactions and snapshots, under faults and
     /// moves, and during an upgrade.
+    ///
+    /// No locked key may be woken, and no lock may remain.
     SERVICE_TRANSACTIONS {
         @Override
         Simulation play(Draw draw) {
@@ -210,6 +217,8 @@ public enum Scenario {
         }
     },
     /// The same beside services whose commands and timers throw, or whose timers never advance.
+    ///
+    /// The other services must continue, replicas must stay equal, and the logs must stop growing.
     SERVICE_FAILURES {
         @Override
         Simulation play(Draw draw) {
@@ -217,6 +226,9 @@ public enum Scenario {
         }
     },
     /// A service outgrows the memory budget of one node, which also restarts.
+    ///
+    /// The other nodes must refuse its growth and nothing else, until that node stops or data is
+    /// deleted.
     SERVICE_BUDGET {
         @Override
         Simulation play(Draw draw) {

@@ -15,6 +15,8 @@ import java.time.Duration;
 
 /// Counts the frames of a cluster without faults, with production timing and failure detectors:
 /// first while it is idle, then under writes.
+///
+/// Keepalives of links and the overhead of QUIC are not simulated.
 final class TrafficRun {
     static final int REPLICAS = 3;
 

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.TestFactory;
 /// Crashes a leader at every effect and in every force of the journal, one after the other, while a
 /// vShard moves from one group to another and clients use it. The vShard must always arrive, and
 /// every answer must be right.
+///
+/// Checks rule R16.
 @Tag("full")
 class CrashDuringShardMoveTest {
     private static final GroupId SOURCE = new GroupId(1);

@@ -37,6 +37,8 @@ import org.junit.jupiter.api.TestFactory;
 
 /// All nodes crash at once, and only some of them return: what `quorate recover` concludes from
 /// their journals is compared with what was really committed. Every set of survivors is tried.
+///
+/// The full tier runs 10,000 disasters.
 @Tag("full")
 class DisasterTest {
     private static final int CRASHES = 12;

@@ -125,6 +125,7 @@ class MembershipTest {
         assertThat(groups(view, spare)).isEqualTo(3);
     }
 
+    /// Rule R22: without tickets, two nodes that find no peer would found two clusters.
     @Test
     void fiveNodesStartedInAnyOrderFormOneClusterAndAWipedOneFoundsNothing() {
         for (int first = 1; first <= 5; first++) {

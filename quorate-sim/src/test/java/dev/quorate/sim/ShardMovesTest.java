@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// VShards move between groups while clients work; the scenario checks every answer.
+///
+/// Rule R19: otherwise a lagging replica of the source would reply with stale values.
 class ShardMovesTest {
     @Test
     @Tag("full")

@@ -10,6 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A state machine that stops does not stop the other groups of its node (rule R9).
+///
+/// Rule R9: one faulty group must not stop the node.
 class StoppedStateMachineTest {
     private static final GroupId G1 = new GroupId(1);
     private static final Duration SECOND = Duration.ofSeconds(1);

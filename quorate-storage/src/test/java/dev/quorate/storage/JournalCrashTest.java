@@ -13,6 +13,8 @@ import org.junit.jupiter.api.TestFactory;
 
 /// Random journals with crashes at any operation, compared with a model: committed records exist,
 /// and of the uncommitted ones a prefix may exist.
+///
+/// Checks rule R5.
 @Tag("full")
 class JournalCrashTest {
     private static final int RESTARTS = 12;

@@ -30,6 +30,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Routing, order, limits and errors of the Redis listener.
+///
+/// Rule R21: clients retry after `MOVED`, `TRYAGAIN` and `CLUSTERDOWN`, so the command must have
+/// had no effect.
 class CommandDispatcherTest {
     private static final int SLOT_OF_A = KeySlot.of("a".getBytes(StandardCharsets.US_ASCII));
 

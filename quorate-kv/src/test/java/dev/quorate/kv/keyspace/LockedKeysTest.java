@@ -136,6 +136,7 @@ class LockedKeysTest {
                                 List.of(LockRows.nameOf(grant)))));
     }
 
+    /// Rule L5: otherwise a point-in-time restore could contain half of a transaction.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void eachKeyOfASlotExpiresAfterItsOwnRelease(boolean isRestored) {

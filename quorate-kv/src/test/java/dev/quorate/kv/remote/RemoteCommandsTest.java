@@ -34,6 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The commands `Q.*`, their tags, limits and rights, through sockets to a real node.
+///
+/// Rule C5: otherwise clients would keep revoked rights.
 class RemoteCommandsTest {
     private static Quorate node;
 

@@ -93,6 +93,7 @@ class KeyTransactionsTest {
         assertThat(lastRun().declared.isWhole()).isTrue();
     }
 
+    /// Rule L6: otherwise two collections would share their elements.
     @Test
     void aGrantOnKeysHasTheStampsOfOneEntry() throws IOException {
         last("MSET a 1 b 2");

@@ -12,6 +12,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// The rules of the archive whose situations are rare in the simulator.
+///
+/// Rule A2: otherwise a power failure or a change of the writer would leave a gap. Rule A4:
+/// otherwise the next backup would lack a change.
 class ArchiveControlTest {
     private static final long HEAD_MICROS = 100;
 
@@ -79,6 +82,7 @@ class ArchiveControlTest {
         assertThat(control.status().untilMicros()).isZero();
     }
 
+    /// Rule A3: otherwise a former archive would drop changes that the next one needs.
     @Test
     void aRoundThatEndsAfterTheStopIsNotStored() {
         step(found(1));

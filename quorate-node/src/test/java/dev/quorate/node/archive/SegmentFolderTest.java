@@ -20,6 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Segments in a directory: paused writers, packs, and damage.
+///
+/// Rule A1: otherwise a paused writer would fork the archive. Rule A6: otherwise the retention
+/// could leave nothing to restore.
 class SegmentFolderTest {
     private static final Bytes ROW = Bytes.utf8("row");
 

@@ -6,6 +6,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/// Rule Q7: otherwise one query could block a node.
 class QueryThreadsTest {
     @Test
     @Timeout(60)

@@ -14,6 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a node makes of a client's JSON and ids.
+///
+/// Rule C6: otherwise a client could stop all replicas, or load code.
 class RemoteInputTest {
     sealed interface Entry {}
 
@@ -70,6 +72,7 @@ class RemoteInputTest {
                 .hasMessageContaining("names a class");
     }
 
+    /// Rule C1: otherwise a retry would be applied twice, or get another user's result.
     @Test
     void anIdBelongsToItsUser() {
         long expiry = 1_800_000_000_000_000L;

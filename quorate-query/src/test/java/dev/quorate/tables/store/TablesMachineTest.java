@@ -119,6 +119,8 @@ class TablesMachineTest {
                         put("{m}b", 4)));
     }
 
+    /// Rule Q13: otherwise a job could see half of a transaction, or miss writes in a vShard's next
+    /// group.
     @Test
     void onlyAWriteToItsTablesAndVShardsInvalidatesAView() {
         TablesMachine machine = open();

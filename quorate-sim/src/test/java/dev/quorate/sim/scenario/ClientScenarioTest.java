@@ -42,6 +42,8 @@ class ClientScenarioTest {
     }
 
     /// R20.
+    ///
+    /// Rule R20: without the kept result, a retry would apply the write again.
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void retriesOverLeaderChangeSnapshotAndRestartApplyOnce(long seed) {
@@ -64,6 +66,8 @@ class ClientScenarioTest {
     }
 
     /// R10. With room for one element in every queue, full queues must not wait for each other.
+    ///
+    /// Rule R10: without reserved room for results, full queues would wait for each other.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void aLoadedClusterMakesProgressWithEveryLimitAtOne(long seed) {

@@ -21,6 +21,8 @@ class DirectoryScenarioTest {
     private static final NodeId N4 = new NodeId(4);
 
     /// R17. A node receives nothing from group 0 while a group moves, and then leads that group.
+    ///
+    /// Rule R17: a write may be appended behind the end of a move.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void aLeaderWithAnOldDirectoryChangesNothing(long seed) {
@@ -46,6 +48,8 @@ class DirectoryScenarioTest {
 
     /// R24. Placements, reports and rejected entries, with crashes in between. The states are
     /// compared at the end.
+    ///
+    /// Rule R24: a check before the proposal would race with other proposals.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void theDirectoryIsEqualOnAllNodes(long seed) {

@@ -32,6 +32,9 @@ class DurabilityScenarioTest {
 
     /// R1. Every acknowledgement is checked: the replica must hold the entry with this index and
     /// term durably.
+    ///
+    /// Rule R1: a new leader may replace entries whose writes are in flight, and their late
+    /// completion must not count for the new entries.
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void aSlowJournalNeverAcknowledgesEntriesThatALaterLeaderReplaced(long seed) {
@@ -49,6 +52,9 @@ class DurabilityScenarioTest {
     }
 
     /// R2. Every start is checked: the state machine must not be ahead of its log.
+    ///
+    /// Rule R2: otherwise a crash leaves the state ahead of the log, or a heartbeat that overtakes
+    /// a truncating append commits a stale entry.
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void aCrashBetweenApplyAndForceLeavesNoStateAheadOfItsLog(long seed) {
@@ -65,6 +71,8 @@ class DurabilityScenarioTest {
 
     /// R3. The state machine keeps a prefix that contains at least its last flush; later entries
     /// are applied again.
+    ///
+    /// Rule R3: otherwise a restart skips writes, or applies them twice.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void stateAndAppliedIndexAreRestoredTogether(long seed) {
@@ -80,6 +88,8 @@ class DurabilityScenarioTest {
     }
 
     /// R4. Every restored state is compared with all other states of the same index.
+    ///
+    /// Rule R4: a crash between the steps must not mix two states.
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void aCrashDuringAnInstallationMixesNoStates(long seed) {
@@ -132,6 +142,9 @@ class DurabilityScenarioTest {
 
     /// R5. Damage before the position that was recorded as forced is reported, and the replica goes
     /// into quarantine (R7). It is never treated as a torn tail and cut off.
+    ///
+    /// Rule R5: a recycled segment must not revive old entries, and corruption must not pass for a
+    /// torn write.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void aFlippedBitIsNeverTreatedAsATornTail(long seed) {
@@ -162,6 +175,9 @@ class DurabilityScenarioTest {
 
     /// R8. A node without disk space rejects writes and transfers leadership to one with space. If
     /// no node has space, reads are still answered.
+    ///
+    /// Rule R8: freeing space needs space, and after a failed fsync the kernel may have dropped the
+    /// data.
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void nodesWithFullDisksRejectWritesUntilThereIsSpace(int full) {
@@ -216,6 +232,8 @@ class DurabilityScenarioTest {
 
     /// R25. The leader remembers what a follower has acknowledged, even if the follower's disk lost
     /// it: the replica is told and replaced.
+    ///
+    /// Rule R25: Raft does not tolerate the loss of fsynced data, so it must be detected.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     void theLeaderDetectsWhatAFollowersDiskLost(long seed) {

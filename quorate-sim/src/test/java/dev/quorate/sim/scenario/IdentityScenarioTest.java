@@ -29,6 +29,9 @@ class IdentityScenarioTest {
 
     /// R6. Two checks run at every step: a replica votes once per term, also across restarts, and a
     /// removed replica does not act.
+    ///
+    /// Rule R6: a replica that is removed and added again, or recreated empty by a late message,
+    /// would vote twice in a term.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void aReplicaRemovedAndReaddedVotesOncePerTerm(long seed) {
@@ -52,6 +55,8 @@ class IdentityScenarioTest {
     }
 
     /// R7.
+    ///
+    /// Rule R7: the earlier acknowledgements of a replica that lost data no longer hold.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void aVoterThatLostItsNewestWritesNeverVotesAgain(long seed) {

@@ -22,6 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rule R11: a lease never lasts longer than the promises of the followers behind it.
+///
+/// Rule R11: a deposed leader must not serve reads.
 @Tag("full")
 class LeaseScenarioTest {
     private static final ClientProfile LEASES = ClientProfile.ORDINARY.withReads(0.7, 1);

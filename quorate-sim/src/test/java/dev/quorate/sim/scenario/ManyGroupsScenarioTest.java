@@ -24,6 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rules R12 and R13: what groups on the same nodes may conclude from each other's messages.
+///
+/// Rule R13: otherwise a group has no leader after a quick restart of its leader's node.
 class ManyGroupsScenarioTest {
     private static final int GROUPS = 8;
 
@@ -32,6 +34,8 @@ class ManyGroupsScenarioTest {
 
     /// R12. All other messages between the two nodes arrive, including heartbeats of other groups.
     /// No read may use these as a confirmation for this group. The histories are checked.
+    ///
+    /// Rule R12: a healthy node may have voted for another leader in one of its groups.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void heartbeatsOfOtherGroupsDoNotConfirmALeader(long seed) {

@@ -17,6 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rules R14 and R15: log time, and reads that depend on it.
+///
+/// Rule R14: one wrong clock must not expire keys, and a key must not expire on one replica only.
 @Tag("full")
 class TimeScenarioTest {
     private static final Duration YEAR = Duration.ofDays(365);
@@ -91,6 +93,8 @@ class TimeScenarioTest {
 
     /// R15. Every bounded answer is compared with the writes that were acknowledged before its
     /// bound.
+    ///
+    /// Rule R15: a promise outside the log would be unknown to the next leader.
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void aBoundedReadKeepsItsBoundOnALaggingReplicaOverLeaderChanges(long seed) {

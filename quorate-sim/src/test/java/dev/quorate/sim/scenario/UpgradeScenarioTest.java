@@ -12,6 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A cluster with two builds, of which only the newer one supports all commands.
+///
+/// Checks rule R24.
 class UpgradeScenarioTest {
     private static final int OLD = 1;
     private static final int NEW = ClusterVersion.LATEST;

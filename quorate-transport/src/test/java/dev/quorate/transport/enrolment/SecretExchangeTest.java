@@ -36,6 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Rule F3, with a server on loopback that returns each inquiry.
+///
+/// Rule F3: otherwise a relay could enrol, or imitate a cluster.
 class SecretExchangeTest {
     private static final String OLD = ClusterSecret.generate();
     private static final String NEW = ClusterSecret.generate();

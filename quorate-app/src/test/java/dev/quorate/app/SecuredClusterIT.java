@@ -31,6 +31,7 @@ class SecuredClusterIT {
                     "quorate restore /backups", // BackupIT
                     "quorate backup /backups --continuous", // BackupIT
                     "quorate backup /backups --stop", // BackupIT
+                    "quorate backup s3://", // BucketArchiveIT
                     "quorate groups constrain", // AdminInterfaceTest
                     "quorate safe-to-stop", // GrayFailuresIT
                     "quorate drain", // AdminInterfaceTest
@@ -141,7 +142,8 @@ class SecuredClusterIT {
     }
 
     private static void operate(Machines machines) throws Exception {
-        List<String> documented = commandsOf("troubleshooting.md", "membership.md", "placement.md");
+        List<String> documented =
+                commandsOf("troubleshooting.md", "membership.md", "placement.md", "upgrading.md");
         // the commands of placement.md run while all five nodes are up
         documented.sort(
                 Comparator.comparing(line -> line.matches("quorate (nodes remove|upgrade) .*")));

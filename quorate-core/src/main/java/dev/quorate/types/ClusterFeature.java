@@ -4,17 +4,27 @@ package dev.quorate.types;
 /// so that a reader sees why it asks. The results of Redis commands have their own list, the
 /// store's `Semantics`.
 ///
+/// Some limits end with version 5 and have no entry here. A script or transaction in one slot fails
+/// if it creates over 1,024 collections. A stopped timer still runs before each command, until its
+/// service has had a command of that version in the group. Beside tables, the encoded state of
+/// services is one array, and their default budget is lower.
+///
 /// @hidden
 public enum ClusterFeature {
     /// Entries of group 0 that are applied at most once.
     REQUEST_IDS_IN_METADATA(ClusterVersion.V2),
     /// Several Redis commands in one entry, as `MULTI` writes it.
     MULTI_EXEC(ClusterVersion.V2),
-    /// Transactions and snapshots across groups.
+    /// Transactions and snapshots across groups. Before, only `MGET`, `MSET`, `DEL`, `UNLINK`,
+    /// `EXISTS`, `TOUCH`, `COPY`, `RENAME` and `RENAMENX` accept several slots, and they are not
+    /// atomic.
     TRANSACTIONS(ClusterVersion.V4),
-    /// Queries over many vShards, and calls of one node to another.
+    /// Queries over many vShards, and calls of one node to another. Nodes of an earlier release are
+    /// not asked. Before, a node lists only the problems that it sees itself.
     QUERIES(ClusterVersion.V4),
-    /// An archive of changes and a schedule of backups that any node continues.
+    /// An archive of changes and a schedule of backups that any node continues. Before, each
+    /// restart of the archiving node, each merge and some splits and leader changes cause a new
+    /// backup.
     CLUSTER_ARCHIVE(ClusterVersion.V4),
     /// Backups of services and state machines, with the catalog.
     APPLICATION_BACKUPS(ClusterVersion.V4),
@@ -40,25 +50,36 @@ public enum ClusterFeature {
     GUARDED_SETTINGS(ClusterVersion.V4),
     /// Checkpoints of the catalog that lie after its last change.
     CATALOG_GAPS(ClusterVersion.V4),
-    /// Redis writes that name the cluster version whose semantics they have.
+    /// Redis writes that name the cluster version whose semantics they have. Before, a limit that
+    /// ends a script or transaction leaves its earlier writes, counts end at 100,000, and
+    /// collections get no rank index: ranks take a scan, and above 4,096 elements random ones come
+    /// from the first 1,000. Each later write indexes 4,096 elements.
     VERSIONED_COMMANDS(ClusterVersion.V4),
-    /// Pipelined writes in one entry, each with its own limits.
+    /// Pipelined writes in one entry, each with its own limits. Before, a pipeline keeps its order
+    /// only within each vShard, and its scripts, transactions, messages and pops take a round trip
+    /// each.
     WRITE_BATCHES(ClusterVersion.V4),
     /// Redis requests and replies that exceed an entry.
     LARGE_REQUESTS(ClusterVersion.V4),
     /// Numbered Redis databases, and counts of keys by vShard.
     DATABASES(ClusterVersion.V4),
-    /// `DUMP` and `RESTORE`.
+    /// `DUMP` and `RESTORE`. Before, `MULTI` refuses `DUMP`.
     KEY_DUMPS(ClusterVersion.V4),
-    /// `WATCH` on versions of keys, in place of fingerprints.
+    /// `WATCH` on versions of keys, in place of fingerprints. Those compare contents, of at most
+    /// 100,000 elements.
     KEY_VERSIONS(ClusterVersion.V4),
     /// Scripts that groups keep by digest.
     KEPT_SCRIPTS(ClusterVersion.V4),
-    /// Messages whose delivery is awaited, and whose receivers are counted on all nodes.
+    /// Messages whose delivery is awaited, and whose receivers are counted on all nodes. Before,
+    /// only `PUBLISH` to one channel keeps its order, and a node that has missed messages
+    /// disconnects all its subscribers.
     CLUSTER_PUB_SUB(ClusterVersion.V4),
-    /// Redis's rights for subcommands and for each key, and rules of any bytes.
+    /// Redis's rights for subcommands and for each key, and rules of any bytes. The invalid UTF-8
+    /// bytes of an older password match any others until it is set again.
     FULL_ACL(ClusterVersion.V4),
-    /// Stored declarations of tables, and checks of their placement.
+    /// Stored declarations of tables, and checks of their placement. An older table gets its
+    /// declaration at its next write, if its rows fit; with a placement, that write scans it twice.
+    /// Until then, reads check the types of the rows, ask all vShards, and do not join in place.
     TABLE_DECLARATIONS(ClusterVersion.V5),
     /// Searches whose results exceed one reply.
     PAGED_SEARCHES(ClusterVersion.V5),
@@ -68,34 +89,41 @@ public enum ClusterFeature {
     VALIDATED_CUTS(ClusterVersion.V5),
     /// Jobs whose first gather travels with the request for their views.
     PREFETCHED_GATHERS(ClusterVersion.V5),
-    /// Rows of corrected Redis commands, which backups and archives may contain.
+    /// Rows of corrected Redis commands, which backups and archives may contain. Before, writes
+    /// keep the replies of version 4, hashes are ordered by field name, strings have no pages, and
+    /// scripts need no right to `TIME`, `PING` and `ECHO`.
     CORRECTED_ROWS(ClusterVersion.V5),
     /// Reads of many Redis keys on views of the rows.
     READS_ON_VIEWS(ClusterVersion.V5),
-    /// Redis writes that name the largest reply for which their client has memory.
+    /// Redis writes that name the largest reply for which their client has memory. Before, a node
+    /// reserves memory for the largest possible replies.
     REPLY_LIMITS(ClusterVersion.V5),
-    /// Nodes that confirm a changed Redis setting.
+    /// Nodes that confirm a changed Redis setting. Before, ACL changes and `notify-keyspace-events`
+    /// reach other nodes shortly after the reply.
     SETTING_BROADCASTS(ClusterVersion.V5),
-    /// Data of services that an older program may not read in part.
+    /// Data of services that an older program may not read in part. Unknown fields in earlier data
+    /// are ignored, with one warning for each class.
     STRICT_SERVICE_DATA(ClusterVersion.V5),
-    /// Replica checks that tolerate compatible changes of services.
+    /// Replica checks that tolerate compatible changes of services. Before, unused fields are
+    /// compared, too.
     CONTENT_DIGESTS(ClusterVersion.V5),
     /// Alerts in group 0 about full disks and large services.
     RESOURCE_ALERTS(ClusterVersion.V5),
     /// `MDUMP` and `MRESTORE`.
     KEY_BATCHES(ClusterVersion.V5),
 
-    /// Sequences that can be dropped, and have a quota of their own.
+    /// Sequences that can be dropped, and have a quota of their own. Before, they share that of
+    /// locks.
     SEQUENCE_QUOTA(ClusterVersion.V5),
-    /// A higher limit on drains of descriptors.
+    /// A higher limit on drains of descriptors. It is 16,384 instead of 4,096.
     MORE_DRAINS(ClusterVersion.V5),
-    /// Nodes that report how far their appliers are.
+    /// Nodes that report how far their appliers are. A node of an earlier release counts as behind.
     APPLIER_PROBES(ClusterVersion.V5),
     /// Leaders that prefer nodes by label.
     LEADER_PREFERENCE(ClusterVersion.V5),
     /// Nodes that store and accept the staged keys of their peers.
     KEY_ROTATION(ClusterVersion.V5),
-    /// The commands `Q.*` of clients that are not nodes.
+    /// The commands `Q.*` of clients that are not nodes. Before, they get `TRYAGAIN`.
     CLIENT_COMMANDS(ClusterVersion.V5),
     /// Nodes that never vote and never get the CA's key.
     OBSERVERS(ClusterVersion.V5),
@@ -106,6 +134,8 @@ public enum ClusterFeature {
     /// Sessions and claims of clients, and timed locks.
     CLIENT_SESSIONS(ClusterVersion.V5),
     /// An archive of immutable segments, buckets and encryption for backups, and the change feed.
+    /// Before, unarchived changes may take an eighth of the heap. The upgrade from version 4 makes
+    /// no hole.
     ARCHIVE_SEGMENTS(ClusterVersion.V5);
 
     private final int since;

@@ -46,7 +46,8 @@ public interface ShardedStateMachine extends StateMachine {
     /// writes of all groups wait meanwhile.
     ///
     /// @return null to have every vShard copied into memory with [#copy] at once, which suits up to
-    ///   64 MiB per group
+    ///   64 MiB per group. A restore then takes the machine for empty if [#copy] gives equal pieces
+    ///   for all vShards, or [#scan()] has no rows
     default @Nullable StateExport openExport() {
         return null;
     }

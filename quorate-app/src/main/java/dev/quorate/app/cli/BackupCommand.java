@@ -59,7 +59,11 @@ public final class BackupCommand implements Callable<Integer> {
                             + " at this path. `openssl rand -hex 32` makes a key.")
     private @Nullable String keyFile;
 
-    @Option(names = "--cancel", description = "Ends the backup that any node is writing.")
+    @Option(
+            names = "--cancel",
+            description =
+                    "Ends the backup that any node is writing, and leaves no files. Exit code 1 if"
+                        + " there is none.")
     private boolean cancels;
 
     @SuppressWarnings("NullAway.Init") // set by picocli

@@ -81,7 +81,7 @@ public enum SettingKey {
             SettingType.PORT,
             "auto",
             "port from which peers fetch snapshots, on the host of links.listen; auto for its port"
-                    + " plus 10000, 0 for any free port"),
+                    + " plus 10000, or any free port on a loopback address; 0 for any free port"),
     LINKS_BULK_RATE(
             "links.bulk-rate",
             SettingType.SIZE,

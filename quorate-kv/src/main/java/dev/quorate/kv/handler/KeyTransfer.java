@@ -43,8 +43,9 @@ final class KeyTransfer {
                             .alsoIn(AclCategory.DANGEROUS)
                             .doc("2.6.0", "O(N)", "Creates a key from the reply to DUMP.")
                             .differs(
-                                    "Takes payloads of Quorate and of Redis. The uncompressed"
-                                            + " value must fit into one request.")
+                                    "Takes payloads of Quorate and of Redis. The uncompressed value"
+                                        + " must fit into one request. See also the values that [do"
+                                        + " not fit](moving-from-redis.md#check-first).")
                             .runs(call -> call.server().keyTransfer().planRestore(call.request())));
 
     private static final long ANSWER_BYTES = 64;

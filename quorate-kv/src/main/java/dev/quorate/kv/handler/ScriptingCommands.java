@@ -45,7 +45,12 @@ final class ScriptingCommands {
                             .command("eval", -3, NOSCRIPT, STALE, SKIP_MONITOR)
                             .countedKeys(2)
                             .doc("2.6.0", "O(N)", "Runs a script.")
-                            .differs("See [scripts](#scripts).")
+                            .differs(
+                                    "See [scripts](#scripts). A script may have 4 MiB of text, and"
+                                        + " replies nested 100 deep. With more than 32 undeclared"
+                                        + " keys it runs again as a large request. Of the `#!lua`"
+                                        + " flags, only `no-writes` and `allow-oom` have an effect;"
+                                        + " without either, full disks refuse the whole script.")
                             .runs(eval(/* isNamed= */ false)),
                     SCRIPTING
                             .read("eval_ro", -3, NOSCRIPT, STALE, SKIP_MONITOR)
@@ -58,7 +63,9 @@ final class ScriptingCommands {
                             .command("evalsha", -3, NOSCRIPT, STALE, SKIP_MONITOR)
                             .countedKeys(2)
                             .doc("2.6.0", "O(N)", "Runs a known script.")
-                            .differs("See [scripts](#scripts).")
+                            .differs(
+                                    "See [scripts](#scripts). On the plain port it finds the"
+                                            + " scripts of all nodes, also in MULTI.")
                             .runs(eval(/* isNamed= */ true)),
                     SCRIPTING
                             .read("evalsha_ro", -3, NOSCRIPT, STALE, SKIP_MONITOR)
@@ -71,7 +78,13 @@ final class ScriptingCommands {
                             .command("script", -2, NOSCRIPT, STALE, SKIP_MONITOR)
                             .subcommands("debug exists flush help kill load")
                             .doc("2.6.0", "O(N)", "Manages the known scripts.")
-                            .differs("LOAD, EXISTS, FLUSH, KILL. See [scripts](#scripts).")
+                            .differs(
+                                    "LOAD, EXISTS, FLUSH, KILL. See [scripts](#scripts). LOAD"
+                                        + " replicates a script on the plain port. Those of EVAL"
+                                        + " and of the cluster ports are only in their node's cache"
+                                        + " of 8 MiB, until it restarts. FLUSH accepts surplus"
+                                        + " arguments, and reaches another node at its next SCRIPT"
+                                        + " EXISTS, or shortly after its next EVALSHA.")
                             .runs(call -> call.server().scripting().script(call)));
 
     private static final Reply.Failure UNKNOWN_SCRIPT =

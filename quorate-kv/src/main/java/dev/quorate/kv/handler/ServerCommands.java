@@ -63,7 +63,9 @@ final class ServerCommands {
                             .differs(
                                     "SLOTS, SHARDS, NODES, REPLICAS, INFO, KEYSLOT, MYID,"
                                         + " COUNTKEYSINSLOT, GETKEYSINSLOT; whatever changes the"
-                                        + " cluster is refused.")
+                                        + " cluster is refused. While a group has no leader, its"
+                                        + " slots are listed under the last known one; INFO has the"
+                                        + " number of slots that are served.")
                             .runs(ServerCommands::cluster),
                     shared(ConnectionCommands.COMMAND),
                     SERVER.command("config", -2, ADMIN, NOSCRIPT, LOADING, STALE)
@@ -80,7 +82,10 @@ final class ServerCommands {
                             .tips(CommandTip.ALL_SHARDS, CommandTip.SUM)
                             .alsoIn(AclCategory.KEYSPACE)
                             .doc("1.0.0", "O(N)", "Returns how many keys there are.")
-                            .differs(ALL_KEYS + " N is the number of groups.")
+                            .differs(
+                                    ALL_KEYS
+                                            + " N is the number of groups. Counts expired keys"
+                                            + " until they are removed.")
                             .runs(call ->
                                     call.server().keyspace().planSize(call.session().database())),
                     SERVER.command("debug", -2, ADMIN, NOSCRIPT, LOADING, STALE)
@@ -135,6 +140,11 @@ final class ServerCommands {
                                     "O(1)",
                                     "Lets this connection read from replicas, which may lag"
                                             + " behind.")
+                            .differs(
+                                    "A replica whose data is older than `redis.readonly` asks the"
+                                        + " leader first. One that is restoring, stopped or not"
+                                        + " caught up since its start forwards the read, as does a"
+                                        + " node that lacks the key's group.")
                             .runs(replying(call -> readOnly(call, true))),
                     CLUSTER.command("readwrite", 1, LOADING, STALE, FAST)
                             .alsoIn(AclCategory.CONNECTION)
@@ -153,7 +163,8 @@ final class ServerCommands {
                             .differs(
                                     ALL_KEYS
                                             + " A cursor is valid on every node, also after"
-                                            + " restarts.")
+                                            + " restarts. It returns every key that exists"
+                                            + " throughout, most of them once.")
                             .runs(call ->
                                     call.server()
                                             .keyspace()

@@ -40,7 +40,9 @@ final class TransactionCommands {
                             .command("multi", 1, NOSCRIPT, LOADING, STALE, FAST)
                             .inTransaction(InTransaction.CONTROLS)
                             .doc("1.2.0", "O(N)", "Begins a transaction.")
-                            .differs("Up to 32 MiB of commands.")
+                            .differs(
+                                    "Up to 32 MiB of commands. While the disks are full, only the"
+                                            + " EXEC gets OOM.")
                             .runs(call -> call.transaction().begin(call.session())),
                     TRANSACTIONS
                             .command("unwatch", 1, NOSCRIPT, LOADING, STALE, FAST)
@@ -55,7 +57,12 @@ final class TransactionCommands {
                                     "2.2.0",
                                     "O(N)",
                                     "Lets the next EXEC fail if one of these keys changes.")
-                            .differs("See [transactions](#transactions).")
+                            .differs(
+                                    "See [transactions](#transactions). Takes at most 65,535 keys,"
+                                        + " and the same time for a key of any size: a log entry,"
+                                        + " or a read if the key was watched in the last 15"
+                                        + " seconds. After an error, EXEC replies nil even if a"
+                                        + " later WATCH succeeds, until UNWATCH, DISCARD or RESET.")
                             .runs(TransactionCommands::watch));
 
     private TransactionCommands() {}

@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Slows down the clients of a node that write faster than subscribers are served. Thread-safe.
+///
+/// A node has 4 MiB of large messages in flight, or one larger message.
 public final class Backpressure {
     /// Size of the large messages that a node has in flight; a larger one goes alone.
     private static final long FLIGHT_BYTES_MAX = 4 << 20;

@@ -77,6 +77,7 @@ public final class StringCommands {
                             .tips(CommandTip.MULTI_SHARD, CommandTip.SUM)
                             .since(V1)
                             .doc("1.0.0", "O(N)", "Counts how many of the keys exist.")
+                            .differs("From 4,096 keys on, it reads views as MGET does.")
                             .runs(in -> new Ask(new KvQuery.Exists(in.from(1)))),
                     GENERIC.write("expire", -3, FAST)
                             .key(1)
@@ -149,6 +150,10 @@ public final class StringCommands {
                             .tips(CommandTip.MULTI_SHARD)
                             .since(V1)
                             .doc("1.0.0", "O(N)", "Returns the values of several keys.")
+                            .differs(
+                                    "From 4,096 keys on, it locks their slots only to open"
+                                        + " [views](adr/0091-reads-on-views.md), and counts among"
+                                        + " the node's queries.")
                             .runs(in -> new Ask(new KvQuery.GetMany(in.from(1)))),
                     STRING.write("mset", -3, DENYOOM)
                             .keys(new KeySpec.Range(1, -1, 2))
@@ -257,7 +262,9 @@ public final class StringCommands {
                             .tips(CommandTip.MULTI_SHARD, CommandTip.SUM)
                             .since(V1)
                             .doc("3.2.1", "O(N)", "Counts how many of the keys exist.")
-                            .differs("Nothing is evicted, so no access time is kept.")
+                            .differs(
+                                    "Nothing is evicted, so no access time is kept. From 4,096 keys"
+                                            + " on, it reads views as MGET does.")
                             .runs(in -> new Ask(new KvQuery.Exists(in.from(1)))),
                     GENERIC.read("ttl", 2, FAST)
                             .key(1)

@@ -33,7 +33,13 @@ record KeyDump(Invocation call) {
                                     "2.6.0",
                                     "O(N)",
                                     "Returns the value of a key as bytes for RESTORE.")
-                            .differs("In a format of Quorate, with at most 31 MiB.")
+                            .differs(
+                                    "In a format of Quorate, with at most 31 MiB. Redis does not"
+                                        + " accept it: use [`quorate"
+                                        + " export`](moving-from-redis.md#export). A stream may"
+                                        + " have about 40,000 small entries; it keeps its groups,"
+                                        + " consumers and pending entries, except those whose"
+                                        + " content was deleted.")
                             .runs(KeyDump::dump),
                     new CommandFamily<CallHandler<KeyDump>>(CommandGroup.GENERIC)
                             .read("mdump", -2)
@@ -41,7 +47,11 @@ record KeyDump(Invocation call) {
                             .reply(ReplySize.MANY_VALUES)
                             .since(ClusterVersion.V5)
                             .doc("7.2.0", "O(N)", "Returns the expiries and the dumps of keys.")
-                            .differs("Only in Quorate: see [many keys](#many-keys-at-once).")
+                            .differs(
+                                    "Only in Quorate: see [many keys](#many-keys-at-once). The"
+                                        + " reply has at most 4 MiB, of which each key has an equal"
+                                        + " share; the keys of a vShard that exceed theirs get an"
+                                        + " error.")
                             .runs(KeyDump::dumpMany));
 
     private Reply dump() throws RefusedException {

@@ -32,6 +32,7 @@ public final class HashCalls {
                             .since(V2)
                             .emits(KeyEvent.HINCRBYFLOAT)
                             .doc("2.6.0", "O(1)", "Adds a number with a fraction to a field.")
+                            .differs("Adds decimal numbers exactly, within the range of a double.")
                             .runs(HashCalls::increment),
                     HASH.read("hrandfield", -2)
                             .key(1)

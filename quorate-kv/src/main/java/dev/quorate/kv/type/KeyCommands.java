@@ -42,7 +42,10 @@ public final class KeyCommands {
                             .since(V2)
                             .emits(KeyEvent.COPY_TO)
                             .doc("6.2.0", "O(N)", "Copies a key to another.")
-                            .differs(Differences.STORING)
+                            .differs(
+                                    Differences.STORING
+                                            + " Between slots it locks both, and fails after a"
+                                            + " minute.")
                             .runs(KeyCommands::copy),
                     new CommandFamily<CallHandler<KeyCommands>>(CommandGroup.SERVER)
                             .read("memory", -3)
@@ -52,25 +55,31 @@ public final class KeyCommands {
                             .doc("4.0.0", "O(1)", "Estimates the size of a key.")
                             .differs(
                                     "Only USAGE, which is the uncompressed size on disk; at most"
-                                            + " 1,000 SAMPLES.")
+                                        + " 1,000 SAMPLES. It counts all pages of a long string.")
                             .runs(KeyCommands::usage),
                     GENERIC.read("object", -3)
                             .key(2)
                             .subcommands("encoding freq help idletime refcount")
                             .since(V2)
                             .doc("2.2.3", "O(1)", "Tells how a key is stored.")
+                            .differs("ENCODING is an estimate, IDLETIME is 0, and FREQ is refused.")
                             .runs(KeyCommands::describe),
                     GENERIC.write("rename", 3)
                             .keys(1, 2)
                             .since(V2)
                             .emits(KeyEvent.fromTo(KeyEvent.RENAME_FROM, KeyEvent.RENAME_TO))
                             .doc("1.0.0", "O(1)", "Gives a key another name.")
+                            .differs(
+                                    "Takes constant time within a slot. Between slots it copies all"
+                                        + " elements and locks both slots; after a minute it fails"
+                                        + " and changes nothing.")
                             .runs(on -> on.rename(/* onlyIfAbsent= */ false)),
                     GENERIC.write("renamenx", 3, FAST)
                             .keys(1, 2)
                             .since(V2)
                             .emits(KeyEvent.fromTo(KeyEvent.RENAME_FROM, KeyEvent.RENAME_TO))
                             .doc("1.0.0", "O(1)", "Gives a key another name that no key has.")
+                            .differs("As for RENAME.")
                             .runs(on -> on.rename(/* onlyIfAbsent= */ true)),
                     GENERIC.write("sort", -2, DENYOOM)
                             .keys(new KeySpec.SourceAndStore(/* mayStore= */ true))
@@ -89,7 +98,10 @@ public final class KeyCommands {
                                     "1.0.0",
                                     "O(N*log(N))",
                                     "Returns or stores the sorted elements of a list or a set.")
-                            .differs("GET, and BY with other keys, only on the plain port.")
+                            .differs(
+                                    "GET, and BY with a pattern, need the plain port and the right"
+                                        + " to read all keys. They find only keys of the selected"
+                                        + " database.")
                             .runs(on -> on.sort(/* mayStore= */ true)),
                     GENERIC.read("sort_ro", -2)
                             .keys(new KeySpec.SourceAndStore(/* mayStore= */ false))
@@ -107,7 +119,7 @@ public final class KeyCommands {
                                     "7.0.0",
                                     "O(N*log(N))",
                                     "Returns the sorted elements of a list or a set.")
-                            .differs("GET, and BY with other keys, only on the plain port.")
+                            .differs("As for SORT.")
                             .runs(on -> on.sort(/* mayStore= */ false)));
 
     private static final Reply ZERO = new Reply.Int(0);

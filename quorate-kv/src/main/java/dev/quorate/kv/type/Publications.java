@@ -34,7 +34,11 @@ public final class Publications {
                                     "Sends a message to the subscribers of a channel.")
                             .differs(
                                     "Counts the receivers of all nodes on the plain port, otherwise"
-                                            + " those of this node. See also [scripts](#scripts).")
+                                        + " those of this node. In a script it returns 0, unless"
+                                        + " the script runs on the plain port and names it"
+                                        + " literally in an expression, as in `local n ="
+                                        + " redis.call('publish', ...)`; such a script always runs"
+                                        + " as a transaction.")
                             .runs(on -> on.publish(/* isSharded= */ false)),
                     PUBSUB.command("spublish", 3, CommandFlag.PUBSUB, LOADING, STALE, FAST)
                             .key(1)
@@ -45,8 +49,9 @@ public final class Publications {
                                     "O(N)",
                                     "Sends a message to the subscribers of a shard channel.")
                             .differs(
-                                    "Counts the receivers of all nodes on the plain port, otherwise"
-                                            + " those of this node. See also [scripts](#scripts).")
+                                    "Counts receivers as PUBLISH does. In a script or transaction"
+                                        + " on a cluster port, the channel must be in the slot of"
+                                        + " the keys.")
                             .runs(on -> on.publish(/* isSharded= */ true)));
 
     private final Invocation call;

@@ -125,6 +125,9 @@ public final class Sets {
                                     "2.8.0",
                                     "O(1)",
                                     "Returns some members of a set, and a cursor to continue.")
+                            .differs(
+                                    "Returns pages of about COUNT members, in the order of their"
+                                            + " bytes, even for a small set.")
                             .runs(sets -> sets.call.scan(Cell.SET)),
                     SET.read("sunion", -2)
                             .keys(1, -1)

@@ -195,6 +195,9 @@ public final class SortedSets {
                                     "1.2.0",
                                     "O(log(N)+M)",
                                     "Returns members by position, score or name.")
+                            .differs(
+                                    "LIMIT is refused in a range by rank. Some surplus arguments"
+                                            + " are accepted.")
                             .runs(sets -> sets.range(Syntax.GENERAL)),
                     SORTED_SET
                             .read("zrangebylex", -4)
@@ -304,6 +307,9 @@ public final class SortedSets {
                                     "O(1)",
                                     "Returns some members of a sorted set, and a cursor to"
                                             + " continue.")
+                            .differs(
+                                    "Returns pages of about COUNT members, ordered by member and"
+                                            + " not by score, even for a small set.")
                             .runs(sets -> sets.call.scan(Cell.SORTED_SET)),
                     SORTED_SET
                             .read("zscore", 3, FAST)

@@ -50,7 +50,8 @@ public final class Streams {
                             .doc("5.0.0", "O(1)", "Adds an entry to a stream.")
                             .differs(
                                     "`*` is the time of the log entry. The fields and values of an"
-                                        + " entry may have 16 MiB together. Trims as XTRIM does.")
+                                        + " entry may have 16 MiB together. Trims as XTRIM does."
+                                        + " IDs always grow, whatever the clocks of the nodes do.")
                             .runs(Streams::add),
                     STREAM.write("xautoclaim", -6, FAST)
                             .key(1)
@@ -62,6 +63,7 @@ public final class Streams {
                                     "O(N)",
                                     "Gives a consumer the oldest entries that others have not"
                                             + " acknowledged.")
+                            .differs("Without a result it creates no consumer, as in Redis 7.0.")
                             .runs(on -> on.claims.claimOldest(on.words, on.now)),
                     STREAM.write("xclaim", -6, FAST)
                             .key(1)
@@ -72,6 +74,9 @@ public final class Streams {
                                     "5.0.0",
                                     "O(N)",
                                     "Gives a consumer entries that others have not acknowledged.")
+                            .differs(
+                                    "Without a result it creates no consumer, as in Redis 7.0. A"
+                                            + " negative RETRYCOUNT is refused.")
                             .runs(on -> on.claims.claim(on.words, on.now)),
                     STREAM.write("xdel", -3, FAST)
                             .key(1)
@@ -135,7 +140,8 @@ public final class Streams {
                                             + " some.")
                             .differs(
                                     "A reply ends after 100,000 entries or 32 MiB, also with a"
-                                            + " larger COUNT; the next call continues.")
+                                        + " larger COUNT; the next call continues. With BLOCK it is"
+                                        + " served by the leader, also after READONLY.")
                             .runs(on -> on.read(on.reading(/* hasGroup= */ false))),
                     STREAM.write("xreadgroup", -7)
                             .keys(new KeySpec.AfterStreams(/* hasGroup= */ true))
@@ -150,7 +156,11 @@ public final class Streams {
                                             + " or waits for some.")
                             .differs(
                                     "A reply ends after 100,000 entries or 32 MiB, also with a"
-                                            + " larger COUNT; the next call continues.")
+                                        + " larger COUNT; the next call continues. Without a result"
+                                        + " it creates no consumer, as in Redis 7.0. If its key is"
+                                        + " deleted or replaced while it waits, it gets NOGROUP or"
+                                        + " WRONGTYPE instead of UNBLOCKED. After the greatest"
+                                        + " possible ID it returns no entries.")
                             .runs(on -> on.groups.read(on.reading(/* hasGroup= */ true), on.now)),
                     STREAM.read("xrevrange", -4)
                             .key(1)
@@ -166,6 +176,9 @@ public final class Streams {
                             .since(V2)
                             .emits(KeyEvent.XSETID)
                             .doc("5.0.0", "O(1)", "Sets the last ID of a stream.")
+                            .differs(
+                                    "Accepts an ID below the greatest deleted one; MAXDELETEDID 0-0"
+                                            + " resets that.")
                             .runs(Streams::setId),
                     STREAM.write("xtrim", -4)
                             .key(1)
@@ -174,7 +187,7 @@ public final class Streams {
                             .doc("5.0.0", "O(N)", "Removes the oldest entries of a stream.")
                             .differs(
                                     "`~` removes as many as `=` does, up to LIMIT. Fails beyond"
-                                            + " 350,000 entries.")
+                                            + " 350,000 entries. LIMIT is 10,000 by default.")
                             .runs(Streams::trim));
 
     private static final Reply ZERO = new Reply.Int(0);

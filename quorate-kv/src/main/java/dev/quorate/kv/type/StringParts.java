@@ -80,6 +80,7 @@ public final class StringParts {
                             .since(V2)
                             .emits(KeyEvent.INCRBYFLOAT)
                             .doc("2.6.0", "O(1)", "Adds a number with a fraction.")
+                            .differs("Adds decimal numbers exactly, within the range of a double.")
                             .runs(StringParts::increment),
                     STRING.write("setbit", 4, DENYOOM)
                             .key(1)

@@ -11,6 +11,8 @@ import java.util.Set;
 /// A transaction grows while it holds memory, so a plain limit could deadlock. Here the largest
 /// transaction does not count towards the limit: it can always continue, and however large it is,
 /// it takes no room from the others. Thread-safe.
+///
+/// The limit is an eighth of the heap. Transactions of up to 16 KiB do not count either.
 public final class TransactionMemory {
     /// Transactions up to this size are not counted, and never wait.
     static final long UNCOUNTED_BYTES = 16 << 10;

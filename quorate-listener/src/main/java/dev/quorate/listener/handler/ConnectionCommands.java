@@ -40,8 +40,15 @@ public final class ConnectionCommands {
                     .adminSubcommands("deluser dryrun getuser list load log save setuser users")
                     .doc("6.0.0", "O(N)", "Manages users.")
                     .differs(
-                            "See [users](#users). No LOAD and SAVE; LOG knows the clients"
-                                    + " of this node.")
+                            "See [users](#users). No LOAD, SAVE, `acl-pubsub-default` or"
+                                + " `acllog-max-len`. LOG lists what this node has refused, except"
+                                + " in scripts. Concurrent changes of a user are applied one after"
+                                + " another. Passwords and patterns are bytes, and rules may name"
+                                + " subcommands. A key that matches one `%R~` and one `%W~` pattern"
+                                + " has both rights, which BITFIELD needs; GETUSER does not merge"
+                                + " such patterns. A client that deletes its own user gets no"
+                                + " reply. NOPERM has the texts of Redis 7.0, and surplus arguments"
+                                + " are accepted.")
                     .runs((server, session, request) -> server.acl().plan(session, request));
 
     /// `AUTH`.
@@ -62,9 +69,9 @@ public final class ConnectionCommands {
                     .adminSubcommands("kill list no-evict pause unblock unpause")
                     .doc("2.4.0", "O(1)", "Tells and sets facts about connections.")
                     .differs(
-                            "SETNAME, GETNAME, SETINFO, ID, INFO, LIST, KILL, REPLY,"
-                                    + " NO-EVICT, NO-TOUCH, UNBLOCK; these know the clients of"
-                                    + " this node.")
+                            "SETNAME, GETNAME, SETINFO, ID, INFO, LIST, KILL, REPLY, NO-EVICT,"
+                                + " NO-TOUCH, UNBLOCK; these know the clients of this node. LIST"
+                                + " has a part of the fields, and `cmd` has no subcommand.")
                     .runs((server, session, request) ->
                             new ClientCommands(server.clients()).plan(session, request));
 
@@ -95,6 +102,16 @@ public final class ConnectionCommands {
                     .inTransaction(InTransaction.QUEUED)
                     .alsoIn(AclCategory.DANGEROUS)
                     .doc("1.0.0", "O(1)", "Tells how the server is doing.")
+                    .differs(
+                            "Names Redis 7.2, and has no fields about buffers, forks, RDB files or"
+                                + " scripts. The section keyspace asks every group, so use PING for"
+                                + " health checks: after 0.1 seconds it leaves out transactions"
+                                + " that still hold locks, and after 1.5 seconds it repeats the"
+                                + " previous counts. In MULTI it is evaluated when it is queued,"
+                                + " with the previous counts. Hits and misses count GET and MGET,"
+                                + " `expires` is estimated from 256 keys per group, `avg_ttl` is 0,"
+                                + " `used_cpu_user` includes the kernel's share, and `expired_keys`"
+                                + " counts what the node's replicas have removed since its start.")
                     .runs((server, session, request) ->
                             server.info(session, ServerInfo.sections(request)));
 

@@ -50,6 +50,9 @@ public final class StatelessCommands {
                     .inTransaction(InTransaction.QUEUED)
                     .since(V2)
                     .doc("2.6.0", "O(1)", "Returns the time of the node.")
+                    .differs(
+                            "In MULTI it is evaluated when it is queued. In scripts it is log"
+                                    + " time.")
                     .runs((_, micros) -> time(micros));
 
     private StatelessCommands() {}

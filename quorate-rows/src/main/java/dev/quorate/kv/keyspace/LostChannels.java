@@ -10,6 +10,10 @@ import java.util.Map;
 
 /// The channels of the messages that a group does not keep any more, so that a node that has missed
 /// them disconnects only their subscribers.
+///
+/// A replica keeps a message for 2 seconds after a node has read it, and otherwise for 30 seconds.
+/// Beyond about 1,800 channels, or after a long partition, the lost channels are not known, and a
+/// node that has missed messages disconnects its subscribers regardless of their channels.
 final class LostChannels {
     private static final int BYTES_MAX = 256 << 10;
     private static final int ENTRY_BYTES = 128;

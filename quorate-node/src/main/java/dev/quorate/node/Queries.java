@@ -57,6 +57,11 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Methods block, and throw a [RejectedException] if there is no complete result.
+///
+/// Other nodes free the views and files of a caller that has died after 10 seconds. An
+/// [IllegalArgumentException] or a [dev.quorate.query.QueryFailure] of a function is a refusal. Any
+/// other exception of a function or its codecs is also reported in `health`, unless it comes from
+/// the body of a job, the last `combine` or [#onReceipt], which run at the caller.
 public final class Queries {
     private static final Duration JOB_DEADLINE = Duration.ofMinutes(10);
     private static final Duration DEADLINE_MAX = Duration.ofDays(1);
@@ -143,6 +148,9 @@ public final class Queries {
     /// or not at all. The views are validated after they have opened; if the data keeps changing,
     /// they open under locks, for which writers wait. Needs a
     /// [dev.quorate.api.TransactionalStateMachine]; a gather becomes a job.
+    ///
+    /// After such locks the next query of the node waits for ten times as long as the locking took,
+    /// multiplied by the number of nodes that lock.
     public Queries atOneMoment() {
         return with(changed -> changed.consistency = QueryOptions.Consistency.ONE_MOMENT);
     }

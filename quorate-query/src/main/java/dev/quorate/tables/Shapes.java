@@ -26,6 +26,8 @@ import org.locationtech.jts.operation.valid.TopologyValidationError;
 ///
 /// Edges are straight in these coordinates. One that spans more than 180° of longitude goes the
 /// short way, across the antimeridian, unless both its ends are on that line.
+///
+/// Longitude 180 equals -180, and each pole is one point.
 public final class Shapes {
     static final GeometryFactory FACTORY = new GeometryFactory();
 

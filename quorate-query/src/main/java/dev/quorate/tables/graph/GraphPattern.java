@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 
 /// Edges and paths between variables, found by a chain of joins. A match uses no edge twice, as in
 /// Cypher; vertices may repeat. Immutable.
+///
+/// A pattern may have 12 edges.
 public final class GraphPattern {
     private static final int EDGES_MAX = 12;
     private static final int ALTERNATIVES_MAX = 32;

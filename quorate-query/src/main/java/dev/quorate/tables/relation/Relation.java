@@ -78,6 +78,10 @@ public final class Relation {
     }
 
     /// The rows for which a condition holds; after [#groupBy], SQL's `HAVING`.
+    ///
+    /// A condition that limits `_key` with `eq` or `in` looks the keys up, also beside further
+    /// conditions or after a join. Of other conditions, comparisons of integer columns with
+    /// constants are the cheapest.
     public Relation where(Expr condition) {
         var _ = condition.test(columns);
         return new Relation(
@@ -178,6 +182,8 @@ public final class Relation {
 
     /// Joins on equal values of one column of each side. Put the smaller side on the right: it is
     /// broadcast if it is small enough.
+    ///
+    /// Null keys match nothing.
     public Relation join(JoinKind kind, Relation right, String leftKey, String rightKey) {
         return join(kind, right, List.of(leftKey), List.of(rightKey), Expr.TRUE);
     }

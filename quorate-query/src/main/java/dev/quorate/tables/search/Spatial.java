@@ -40,6 +40,8 @@ import org.locationtech.jts.geom.Point;
 
 /// Searches a column of [Shapes]: Lucene finds bounding boxes, and JTS decides. Hits are ordered by
 /// their distance in metres, which is 0 unless a point is given, and then by key. Immutable.
+///
+/// All hits of a search must fit in the query's memory.
 public final class Spatial {
     private static final double FIRST_RADIUS_METRES = 1_000;
     private static final int RADIUS_GROWTH = 4;

@@ -48,6 +48,8 @@ public final class Text {
     }
 
     /// The best rows with any word of a text; among equal scores the lowest key first.
+    ///
+    /// The text may have 1,000 words.
     public List<Hit> search(Queries queries, String text, int count) {
         Selection.requireCount(count);
         Map<Bytes, Integer> words = analyze(text);

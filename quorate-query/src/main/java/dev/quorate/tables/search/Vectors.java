@@ -86,6 +86,8 @@ public final class Vectors {
     }
 
     /// The nearest rows that the HNSW graphs find.
+    ///
+    /// Where vectors are too close for the 32-bit scores of the index, all rows are compared.
     public Approximate nearest(Queries queries, float[] vector, int count) {
         return new Approximate(HNSW.ask(queries, request(vector, count)));
     }

@@ -137,6 +137,8 @@ public final class TimeSeries {
 
     /// The same by the hours, days, weeks, months or years of a time zone. Weeks begin on Monday.
     /// Needs cluster version 5.
+    ///
+    /// All nodes need the same time-zone data.
     public static Relation buckets(
             Relation points, ChronoUnit unit, ZoneId zone, Aggregate... aggregates) {
         return grouped(points, TIME.floorTo(unit, zone), aggregates);

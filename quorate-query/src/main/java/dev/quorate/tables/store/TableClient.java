@@ -113,6 +113,8 @@ public final class TableClient {
 
     /// Adds or replaces rows; of several with one key, the last one counts. A replaced row keeps
     /// its columns that this declaration lacks.
+    ///
+    /// A row that a retention refuses fails only the rows with its `{tag}`.
     public void put(Table table, Collection<Row> rows) {
         Map<String, Bytes> encoded = new LinkedHashMap<>();
         rows.forEach(row -> encoded.put(row.key(), encode(table, row)));

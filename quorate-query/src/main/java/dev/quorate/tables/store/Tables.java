@@ -30,6 +30,8 @@ import org.apache.lucene.util.IOUtils;
 /// ```java
 /// Quorate node = Quorate.start(config, Tables.in(config.directory().resolve("data")));
 /// ```
+///
+/// The cache of verified index blocks takes up to a sixteenth of the heap.
 public final class Tables implements StateMachineFactory, QueryProvider, ServiceHost {
     /// The functions of all families. A node with another engine registers them, too.
     public static final List<QueryFunction<?, ?>> FAMILIES =

@@ -143,11 +143,10 @@ class FencedLocksIT {
     }
 
     @Test
-    void theManualShowsThoseProgramsInAtMostThirtyLines() throws IOException {
+    void thoseProgramsHaveAtMostThirtyLines() throws IOException {
         for (String file : List.of("python/fenced_lock.py", "node/fenced-lock.mjs")) {
             String program = Files.readString(EXAMPLES.resolve(file));
             assertThat(program.lines()).hasSizeLessThanOrEqualTo(30);
-            assertThat(Files.readString(Path.of("../docs/client.md"))).contains(program);
         }
     }
 

@@ -93,6 +93,9 @@ public final class QuorateClient implements Locks, AutoCloseable {
         }
 
         /// Another deadline for each call than 10 seconds; at most 4 minutes.
+        ///
+        /// The nodes keep the result of a write until 5 seconds after its deadline, in 256 bytes
+        /// plus its size.
         public Builder deadline(Duration limit) {
             deadline = limit;
             return this;
@@ -110,6 +113,8 @@ public final class QuorateClient implements Locks, AutoCloseable {
         }
 
         /// Another codec than that of Jackson 2.
+        ///
+        /// The default one cannot write records as the keys of a map.
         public Builder codec(MessageCodec messages) {
             codec = messages;
             return this;

@@ -22,6 +22,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// The node's settings `redis.*` configure it, and the node announces those addresses to its
 /// cluster.
+///
+/// It needs neither RocksDB nor Lua. Close it before the node. Besides `Q.*` it serves `ACL`,
+/// `AUTH`, `CLIENT`, `COMMAND`, `ECHO`, `HELLO`, `INFO`, `PING`, `QUIT`, `RESET`, `SELECT 0`,
+/// `SLOWLOG` and `TIME`.
 public final class QuorateListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QuorateListener.class);
 

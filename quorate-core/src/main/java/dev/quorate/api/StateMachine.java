@@ -17,6 +17,18 @@ import org.jspecify.annotations.Nullable;
 /// of different groups may run in parallel.
 ///
 /// Each method may throw [GoneBack]: the machine is then closed and reopened.
+///
+/// Any other exception of a machine or its factory has these effects:
+///
+/// - `open`, `apply`, `restore`, `flush`, `checkpoint`, `tickAtMicros`, `damage`, and the methods
+///   of moves and transactions stop the replica until a snapshot replaces its state. A
+///   `startSingle` that waits for the replica fails.
+/// - `query`, `read`, `view` and `openExport` end that request, and `versionOf` rejects that write.
+/// - The methods of a [Checkpoint] end that save or Raft snapshot; `scan` and `digestOf` end that
+///   comparison.
+/// - `keepOnly`, `versions` and `functions` fail the start of the node.
+/// - `storedBytes`, `destroy` and `close` end nothing, except that an `OutOfMemoryError` in `close`
+///   ends the node.
 public interface StateMachine extends AutoCloseable {
     /// One committed entry, as passed to the machine.
     ///

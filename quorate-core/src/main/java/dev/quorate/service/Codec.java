@@ -27,6 +27,9 @@ public interface Codec<T extends @Nullable Object> {
 
     /// Writes the bytes of [#encode] piece by piece. A codec of large states should override it,
     /// together with [#decodeFrom] and [#digestFrom].
+    ///
+    /// Saves and loads then stream through a temporary file. Otherwise the encoded state is one
+    /// array, and the default of `services.memory` is lower.
     default void encodeTo(T value, SnapshotWriter out) {
         StateStreams.write(encode(value), out);
     }
@@ -45,6 +48,8 @@ public interface Codec<T extends @Nullable Object> {
 
     /// The digest by which replicas compare an encoded answer or state. Override it if equal values
     /// can have different bytes, as the elements of a hash table do.
+    ///
+    /// An exception ends only that comparison.
     default long digest(Bytes encoded) {
         return Hash64.of(encoded);
     }

@@ -22,6 +22,8 @@ public interface MovableState<
                 S extends @Nullable Object>
         extends ServiceState<C, Q, A, S> {
     /// All keys that have a state.
+    ///
+    /// Return the map's own `keySet()`: a copy makes moves slower.
     Collection<String> keys();
 
     /// The state as [#save()] would return it if there were no other key.

@@ -56,6 +56,8 @@ public interface ServiceState<
     A query(String key, Q query);
 
     /// The whole state. It is encoded before the next command is applied, so it need not be a copy.
+    ///
+    /// It is also called between saves, to estimate the size of the state.
     S save();
 
     /// Restores a state into a new instance. Called at most once, before anything else.
@@ -71,6 +73,11 @@ public interface ServiceState<
     /// It must advance [#wakeAtMicros]. If it throws, or makes no progress 500 times in a row, the
     /// timer of this service is stopped, reported, and retried with backoff.
     ///
+    /// Progress is a later [#wakeAtMicros], or fewer keys in a movable service. The time of the
+    /// wake itself, or one that is decades ago, does not count as later. A stopped timer is retried
+    /// after 1, 2, 4 and at most 32 seconds of log time. It runs normally again after a wake with
+    /// progress, or when [#wakeAtMicros] is after the last wake.
+    ///
     /// @param stampMicros log time
     default void wake(long stampMicros) {}
 
@@ -85,6 +92,10 @@ public interface ServiceState<
 
     /// Whether a command is accepted without a trial while the service is over its memory budget.
     /// Only commands that free memory later, or leave a tombstone, need it.
+    ///
+    /// The trial applies the command to a copy of its key, or of the whole state if that is not
+    /// movable, and accepts it unless the copy grows. If that part exceeds 256 KiB, the command
+    /// must not enlarge an empty state.
     default boolean freesMemory(C command) {
         return false;
     }

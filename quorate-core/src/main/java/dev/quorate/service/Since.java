@@ -17,6 +17,10 @@ import java.lang.annotation.Target;
 ///
 /// The highest number is the version of the service, which must never fall. The JSON codec reads
 /// this annotation; other codecs override [Codec#version] and [Codec#versionOf].
+///
+/// Additions do not make replica checks fail during a rollout. Where the replies of two programs
+/// differ, their states are compared instead. While a rollout removes or renames a field of the
+/// state, only replicas with the same program are compared.
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.FIELD, ElementType.METHOD})

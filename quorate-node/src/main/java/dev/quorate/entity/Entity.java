@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// arguments: no clock, no random numbers, no other system. Values are stored as JSON; see
 /// [dev.quorate.node.Json] for the types. Methods throw an [EntityException] for other ones.
 ///
+/// Wrap a generic value such as `List<Order>` in a record. A `Set` or `Map` is stored sorted, so
+/// that all replicas have equal bytes; declare a `SequencedSet` or `SequencedMap` to keep your own
+/// order. For Kotlin's data classes, add `jackson-module-kotlin` and pass `kotlinModule()` to `of`.
+///
 /// @param <S> the value of each entity
 public final class Entity<S> {
     private final EntityType type;
@@ -94,6 +98,9 @@ public final class Entity<S> {
 
     /// Handles a read, on one replica. If the handler throws [dev.quorate.api.NotYet], the read
     /// waits, and runs again after changes.
+    ///
+    /// At its deadline a waiting read ends with a [dev.quorate.node.RejectedException].
+    /// Transactions, snapshots and `askEach` cannot wait.
     @SuppressWarnings("unchecked") // the view decodes values as S
     public <R extends @Nullable Object, M extends Read<R>> Entity<S> onRead(
             Class<M> message, BiFunction<EntityView<S>, M, R> handler) {

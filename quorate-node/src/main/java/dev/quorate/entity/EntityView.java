@@ -14,6 +14,8 @@ public interface EntityView<S> {
 
     /// The time of the log: equal on all replicas, and the only clock that a handler may use. It
     /// increases with each write of an entity. A read gets the time of its group's last entry.
+    ///
+    /// In an idle group, that entry may be old.
     Instant time();
 
     /// Whether a value was set, or there is an element or a timer.

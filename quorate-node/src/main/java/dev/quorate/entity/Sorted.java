@@ -3,6 +3,8 @@ package dev.quorate.entity;
 /// A sorted map that each entity of a type has. Every element is a row of its own, so a handler
 /// pays only for those that it uses.
 ///
+/// In Kotlin, a key with several components must be a `@JvmRecord`.
+///
 /// @param name stored with the entity, and never changed
 /// @param keyType `String` (by code point), `Long`, `Integer`, `Boolean`, `Instant`, `LocalDate`,
 ///   `Duration`, `UUID`, `byte[]`, or a record of these, sorted by its components in their order.

@@ -23,6 +23,8 @@ public interface ClusterSnapshot {
 
     /// Queries a service once per group, with the key `""`. Each state then has exactly the keys
     /// that its group owns, so every key counts once, also while it moves.
+    ///
+    /// This visits every key, and copies the state of a group while its keys move.
     <C, Q extends @Nullable Object, A extends @Nullable Object> List<A> readEach(
             Service<C, Q, A> service, Q query);
 

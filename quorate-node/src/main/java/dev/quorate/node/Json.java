@@ -21,7 +21,24 @@ import org.jspecify.annotations.Nullable;
 /// A record may get new components later; in older data they are null or 0. Mark those of commands
 /// and queries with [dev.quorate.service.Since], or older versions of the program stop at such a
 /// command. The classes of a sealed interface are distinguished by their simple names, which must
-/// not change.
+/// differ and must not change.
+///
+/// These rules apply to commands, queries, replies and states:
+///
+/// - Times keep their zones and offsets. `BigDecimal`, `UUID` and arrays are supported.
+/// - Lists, sets, queues and maps keep their order. In a state, a `TreeMap` or `LinkedHashMap`
+///   behind a declared `Map` loads as such, but `load` must restore a custom comparator or access
+///   order.
+/// - The keys of maps may be strings, numbers, enums, times, records, sealed interfaces and lists.
+/// - `Object`, `Number` and fields that Jackson cannot see get a warning, because a `Long` may
+///   return as an `Integer`.
+/// - A command or state that would load differently is refused: a subclass behind a declared class,
+///   a list with two getters, or a getter that changes its field's value.
+///
+/// An unknown field that is not null, 0, false or empty stops the replica if it is in a command or
+/// in a saved, moved or restored state, and rejects a transaction that uses its key. It is ignored
+/// in a reply. In a query, or a value of [#codec(Class)], it is ignored with one warning for each
+/// class.
 public final class Json {
     private static final ClassPathModules FORMATS = new ClassPathModules();
 

@@ -39,6 +39,10 @@ import org.jspecify.annotations.Nullable;
 /// the latter, and leaves the thread interrupted. A write whose `apply` throws anything but a
 /// [dev.quorate.service.CommandRefused] ends with a [ServiceFailedException].
 ///
+/// A group keeps the result of a write for its deadline plus 5 seconds, and at most
+/// `limits.remembered` of them. An exception of a codec on the caller's node reaches only the
+/// caller.
+///
 /// @param <C> commands
 /// @param <Q> queries
 /// @param <A> answers to both

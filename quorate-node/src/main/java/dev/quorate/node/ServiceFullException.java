@@ -5,6 +5,9 @@ import dev.quorate.types.NodeId;
 
 /// A write was not applied, because it would enlarge a service that has used up its memory budget
 /// on some node. Reads, and writes that do not enlarge the service, continue.
+///
+/// `writeOnce` and `transactOnce` throw an [UnknownException] instead, because an earlier call may
+/// have been applied.
 public final class ServiceFullException extends RejectedException {
     private static final long serialVersionUID = 1L;
 

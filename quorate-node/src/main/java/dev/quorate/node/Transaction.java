@@ -15,6 +15,8 @@ public interface Transaction {
     /// message that is refused or fails changes nothing. If the exception leaves the body, the
     /// whole transaction is undone.
     ///
+    /// Only the rows that the handler uses are sent between nodes.
+    ///
     /// @throws dev.quorate.message.Refusal if the handler throws it
     /// @throws dev.quorate.entity.EntityException if the message cannot be executed
     default <R extends @Nullable Object> R ask(Entity<?> type, String key, Message<R> message) {
@@ -56,6 +58,8 @@ public interface Transaction {
 
     /// Queries the locked state of a [dev.quorate.api.TransactionalStateMachine], about the slot of
     /// `key`. It does not see buffered commands.
+    ///
+    /// Each call is one read of a replica, this node's if it has one.
     byte[] query(byte[] key, byte[] query);
 
     /// Like [#query(byte[], byte[])], with a key in UTF-8.

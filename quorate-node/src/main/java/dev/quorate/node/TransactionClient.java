@@ -25,6 +25,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Methods throw a [RejectedException] if nothing was written, and an [UnknownException] if that is
 /// not known. An interrupted call throws the latter, and leaves the thread interrupted.
+///
+/// Nothing is written after these exceptions either:
+///
+/// - [IllegalArgumentException] for no keys, or a service without a `TransactionalState`;
+/// - [IllegalStateException] for a nested call, a use of the transaction on another thread or after
+///   the body, a `NotYet`, or a command that creates another key;
+/// - [dev.quorate.api.UnloadableState] if a changed key does not survive `save(key)` and `add`;
+/// - any exception of the body or of `apply`. A checked one from another thread is the cause of a
+///   `CompletionException`.
 public final class TransactionClient {
     /// Includes the pause after the previous snapshot.
     private static final Duration SNAPSHOT_DEADLINE = Duration.ofSeconds(30);
@@ -95,6 +104,8 @@ public final class TransactionClient {
     /// Commits once, however often and by whichever process it is called with this id and the same
     /// first key. Later calls get the first result or refusal. Retry after an [UnknownException].
     ///
+    /// Exceptions of the body other than refusals are not kept. Wrap a generic result in a record.
+    ///
     /// @param result the class of the result, which is kept as [Json]; `Void.class` for none
     @SuppressWarnings("unchecked") // the codec was made from this class
     public <R extends @Nullable Object> R transactOnce(
@@ -122,6 +133,10 @@ public final class TransactionClient {
     ///
     /// Concurrent callers share a snapshot. A call may wait, so that snapshots stop writers for at
     /// most a tenth of the time. A slow body pauses only later calls of the same code.
+    ///
+    /// A body is slow above 200 ms. Later calls of the same lambda or class are rejected at once if
+    /// its pause outlasts their deadline. A body that has computed for over 3.5 seconds after its
+    /// last read runs again without locks, on prefetched replies.
     public <R extends @Nullable Object> R snapshot(Function<ClusterSnapshot, R> body) {
         return snapshot(Duration.ZERO, body);
     }

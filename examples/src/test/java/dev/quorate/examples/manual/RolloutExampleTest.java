@@ -12,7 +12,7 @@ import dev.quorate.sim.ServiceSimulation;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 
-/// The example of the section "Rehearsing a rollout" in `docs/embedding.md`.
+/// The rehearsal of a rollout, for the section "Tests" in `docs/embedding.md`.
 class RolloutExampleTest {
     record Pay(long amount) {}
 

@@ -70,6 +70,8 @@ public final class ClusterMetadata {
     /// - An exception ends the subscription, is logged, and degrades the node's health until the
     ///   subscription is closed. So does, while it lasts, a stall of 10 seconds.
     ///
+    /// A report, such as `ReassignVShard`, may be in the log twice.
+    ///
     /// @param after index of the last entry that the applier has applied in this cluster; 0 for
     ///   none
     public Subscription register(MetadataApplier applier, long after) {

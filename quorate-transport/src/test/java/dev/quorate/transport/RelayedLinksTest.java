@@ -85,7 +85,8 @@ class RelayedLinksTest {
         assertThat(one.links().send(N2, 1, frames(texts.toArray(String[]::new)))).isTrue();
 
         await().atMost(TIMEOUT).until(() -> two.events().texts(N1).size() == texts.size());
-        await().atMost(TIMEOUT).until(() -> one.events().frames.containsKey(N2));
+        await().atMost(TIMEOUT)
+                .until(() -> !one.events().frames.getOrDefault(N2, List.of()).isEmpty());
         assertThat(two.events().texts(N1)).isEqualTo(texts);
         assertThat(List.of(Bytes.wrap(largest)).equals(one.events().frames.get(N2))).isTrue();
         assertThat(nodes.get(2).events().frames).isEmpty();

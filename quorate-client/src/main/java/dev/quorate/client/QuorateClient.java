@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Calls are retried on other nodes until their deadline. They throw a [CallRejectedException] if
-/// no attempt was applied, and an [UnknownOutcomeException] if that is not known. Futures complete
-/// on threads that may block.
+/// no attempt was applied, and an [dev.quorate.message.UnknownOutcomeException] if that is not
+/// known. Futures complete on threads that may block.
 public final class QuorateClient implements Locks, AutoCloseable {
     /// Long enough for several elections in group 0.
     private static final Duration CLAIM_DEADLINE = Duration.ofSeconds(25);

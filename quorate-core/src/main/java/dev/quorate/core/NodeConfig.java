@@ -51,7 +51,7 @@ public record NodeConfig(
 
     /// Limits on what a node holds at once; requests beyond them are refused on arrival.
     ///
-    /// @param journalCredits [NodeEffect.Persist]s and [NodeEffect.Create]s outstanding (rule R10)
+    /// @param journalCredits [NodeEffect.WriteLog]s and [NodeEffect.Create]s outstanding (rule R10)
     /// @param applyCredits [NodeEffect.Apply]s outstanding
     /// @param logMemoryBytes bytes of committed and durable entries that all logs together keep in
     ///   memory

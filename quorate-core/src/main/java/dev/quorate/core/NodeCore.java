@@ -157,7 +157,7 @@ public final class NodeCore {
         checker.compareStatesEvery(interval);
     }
 
-    /// Sets the memory for results that are kept for retries ([ResultBudget#limit]). Called before
+    /// Sets the memory for results that are kept for retries (`ResultBudget.limit`). Called before
     /// the first step, if at all.
     public void keepResultsUpTo(long bytes) {
         turn.admission().results().limit(bytes);

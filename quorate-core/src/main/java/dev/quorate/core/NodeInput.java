@@ -99,7 +99,7 @@ public sealed interface NodeInput {
     /// @param isLinked true if a link exists but its send queue is full
     record NotSent(NodeId to, long requestId, boolean isLinked) implements NodeInput {}
 
-    /// Everything up to and including the [NodeEffect.Persist] with this ticket is on stable
+    /// Everything up to and including the [NodeEffect.WriteLog] with this ticket is on stable
     /// storage.
     record Persisted(long ticket) implements NodeInput {}
 

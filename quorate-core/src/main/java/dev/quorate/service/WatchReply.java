@@ -16,7 +16,7 @@ public record WatchReply(long epoch, ChangeReport report) {
 
     /// Decodes what [#encode()] wrote.
     ///
-    /// @throws MalformedBytes if it is not such a reply
+    /// @throws dev.quorate.types.MalformedBytes if it is not such a reply
     public static WatchReply decode(Bytes encoded) {
         BytesReader in = new BytesReader(encoded);
         WatchReply reply = new WatchReply(in.i64(), ChangeReport.decode(in.bytes()));

@@ -27,9 +27,9 @@ import java.util.random.RandomGenerator;
 /// change of leader, a restart or a broken link, the session resends the write and gets its first
 /// result (thesis §6.3, rule R20).
 ///
-/// There are three outcomes. [Applied]: the write was applied, once. [Rejected]: it was not applied
-/// and never will be. [Unknown]: the time limit passed before the result was known; the write may
-/// still be applied for [#GRACE] longer, and never after that.
+/// There are three outcomes. [Applied]: the write was applied, once. [Outcome.Rejected]: it was not
+/// applied and never will be. [Unknown]: the time limit passed before the result was known; the
+/// write may still be applied for [#GRACE] longer, and never after that.
 ///
 /// ```java
 /// Session session = node.shards().session();

@@ -86,7 +86,8 @@ public final class Watch implements AutoCloseable {
             return 0;
         }
 
-        /// Requests the changes after an index; the answer is an encoded [ChangeReport].
+        /// Requests the changes after an index; the answer is an encoded
+        /// [dev.quorate.service.ChangeReport].
         CompletableFuture<Outcome> after(long index, Replica replica);
 
         /// Whether [#follow] may be called now.

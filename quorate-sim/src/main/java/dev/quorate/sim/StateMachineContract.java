@@ -38,7 +38,7 @@ public final class StateMachineContract {
     }
 
     /// Checks determinism, snapshots, durability, kept results and removal; for a
-    /// [TransactionalStateMachine] also its steps, and that locks stop its timers.
+    /// [dev.quorate.api.TransactionalStateMachine] also its steps, and that locks stop its timers.
     ///
     /// @param nodes each call returns the factory of another node, with storage of its own
     /// @param commands some valid commands; the more different ones, the more is checked
@@ -47,7 +47,8 @@ public final class StateMachineContract {
         check(nodes, commands, List.of());
     }
 
-    /// Also checks that the machine's [MaskedReader] obeys masks, and that its views never change.
+    /// Also checks that the machine's [dev.quorate.api.MaskedReader] obeys masks, and that its
+    /// views never change.
     ///
     /// @param snapshotQueries some queries of the reader, whose replies the commands change
     public static void check(

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// gets completely and in the same order. Their content is opaque to Quorate. Thread-safe.
 ///
 /// Methods that change something block until this node has the change; they throw a
-/// [RejectedException] or an [UnknownException] if group 0 refuses or does not answer.
+/// [RejectedException] or an [dev.quorate.node.UnknownException] if group 0 refuses or does not
+/// answer.
 public final class Catalog {
     /// Entries without changes after which an applier is called, so that it can store its position.
     private static final int WATERMARK_ENTRIES = 1_000;

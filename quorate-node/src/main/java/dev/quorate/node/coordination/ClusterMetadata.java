@@ -66,7 +66,7 @@ public final class ClusterMetadata {
     /// - An applier without `install` gets the entries instead. If they are not kept, it fails with
     ///   [dev.quorate.metadata.InstallUnsupported], unless it is new and there was no DDL yet.
     /// - Entries that were rejected or are Raft's own arrive without data. The data of the others
-    ///   is read with [CommittedEntry#changes].
+    ///   is read with [dev.quorate.metadata.CommittedEntry#changes].
     /// - An exception ends the subscription, is logged, and degrades the node's health until the
     ///   subscription is closed. So does, while it lasts, a stall of 10 seconds.
     ///

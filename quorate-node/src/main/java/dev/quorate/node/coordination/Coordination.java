@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 ///
 /// What a node holds is released when it is closed, when the node stops or restarts, and 15 seconds
 /// after the node was lost. Methods block, and are meant for virtual threads; they throw a
-/// [RejectedException] or an [UnknownException] if group 0 refuses or does not answer. Thread-safe.
+/// [dev.quorate.node.RejectedException] or an [dev.quorate.node.UnknownException] if group 0
+/// refuses or does not answer. Thread-safe.
 ///
 /// ```java
 /// try (ClusterLock lock = node.coordination().lock("nightly report")) {

@@ -20,8 +20,8 @@ import java.util.List;
 /// }
 /// ```
 ///
-/// Methods block; they throw a [RejectedException] or an [UnknownException] if group 0 refuses or
-/// does not answer. Thread-safe.
+/// Methods block; they throw a [RejectedException] or an [dev.quorate.node.UnknownException] if
+/// group 0 refuses or does not answer. Thread-safe.
 public final class Leases implements AutoCloseable {
     private final MetadataClient metadata;
 

@@ -9,8 +9,8 @@ import java.util.Objects;
 /// Numbers that are given out once in the whole cluster, from 1 on: surrogate keys, transaction
 /// ids. Numbers of a node that stops are skipped.
 ///
-/// Methods block; they throw a [RejectedException] or an [UnknownException] if group 0 refuses or
-/// does not answer. Thread-safe.
+/// Methods block; they throw a [dev.quorate.node.RejectedException] or an
+/// [dev.quorate.node.UnknownException] if group 0 refuses or does not answer. Thread-safe.
 public final class Sequences {
     private final MetadataClient metadata;
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Moves vShards between groups while clients use them, and adds groups. The cluster carries the
 /// moves out by itself, also if this node stops. Methods block; they throw a [RejectedException] or
-/// an [UnknownException] if group 0 refuses or does not answer. Thread-safe.
+/// an [dev.quorate.node.UnknownException] if group 0 refuses or does not answer. Thread-safe.
 public final class VShards {
     private static final String BY_REQUEST = "an operator has requested it";
 

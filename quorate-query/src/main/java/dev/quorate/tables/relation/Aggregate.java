@@ -123,7 +123,7 @@ public final class Aggregate {
         return ids;
     }
 
-    /// An [Approximation.DistinctCount], named `distinct`.
+    /// An [dev.quorate.tables.Approximation.DistinctCount], named `distinct`.
     ///
     /// @param logSize from 4 to 21; 12 gives a standard error of 1.6 %
     public static Aggregate approximateDistinct(Expr input, int logSize) {
@@ -131,7 +131,7 @@ public final class Aggregate {
         return of(Kind.DISTINCT_SKETCH, input, logSize).as("distinct");
     }
 
-    /// An [Approximation.Quantiles], named `quantiles`.
+    /// An [dev.quorate.tables.Approximation.Quantiles], named `quantiles`.
     ///
     /// @param size from 8 to 65,535; 200 gives a rank error of 1.3 %
     public static Aggregate quantiles(Expr input, int size) {
@@ -139,7 +139,7 @@ public final class Aggregate {
         return of(Kind.QUANTILES, input, size);
     }
 
-    /// An [Approximation.FrequentItems], named `frequent`.
+    /// An [dev.quorate.tables.Approximation.FrequentItems], named `frequent`.
     ///
     /// @param logSize from 3 to 16; counts are off by at most 3.5 / 2^logSize of all rows
     public static Aggregate frequentItems(Expr input, int logSize) {

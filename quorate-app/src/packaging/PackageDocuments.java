@@ -27,9 +27,13 @@ import javax.xml.xpath.XPathFactory;
 import org.w3c.dom.Document;
 
 /// Writes the third-party notices of the packages, and Debian's documents and control files. Maven
-/// runs it in the directory of `quorate-app`. It reads only the jars and POMs that the build has.
+/// runs it in the directory of `quorate-app`. It downloads nothing.
 final class PackageDocuments {
     private static final Path TARGET = Path.of("target");
+
+    /// Each directory has the texts for the jars whose names begin with its name.
+    private static final Path ADDED_TEXTS = Path.of("src/packaging/licences");
+
     private static final XPath XPATH = XPathFactory.newInstance().newXPath();
     private static final Pattern LEGAL_FILE =
             Pattern.compile(
@@ -65,8 +69,8 @@ final class PackageDocuments {
                         ===============================
 
                         Each library is listed with the licences that its POM declares, and with the numbers
-                        of the texts from its jar, which follow the list. The libraries are not modified; the
-                        packages for Linux have their native code unpacked, and only for some processors.
+                        of their full texts, which follow the list. The libraries are not modified; the packages
+                        for Linux have their native code unpacked, and only for some processors.
 
                         """);
         Map<String, Integer> numbers = new LinkedHashMap<>();
@@ -75,25 +79,49 @@ final class PackageDocuments {
             notices.append(jar.getFileName()).append('\n');
             List<Integer> own = new ArrayList<>();
             try (ZipFile zip = new ZipFile(jar.toFile())) {
-                notices.append(licences(pom(jar, zip), repository, jar));
-                for (ZipEntry entry : entries(zip, LEGAL_FILE)) {
-                    String text =
-                            new String(zip.getInputStream(entry).readAllBytes(), UTF_8)
-                                    .replace("\r", "");
-                    if (numbers.putIfAbsent(text, numbers.size() + 1) == null) {
-                        texts.append(
-                                "\n" + RULE + "\nText " + numbers.size() + ": " + entry.getName());
-                        texts.append(" of " + jar.getFileName() + "\n" + RULE + "\n" + text + "\n");
-                    }
-                    own.add(numbers.get(text));
+                String declared = licences(pom(jar, zip), repository, jar);
+                notices.append(declared);
+                textsOf(jar, zip, declared)
+                        .forEach((title, text) -> {
+                            if (numbers.putIfAbsent(text, numbers.size() + 1) == null) {
+                                texts.append(
+                                        "\n%s\nText %d: %s\n%s\n%s\n"
+                                                .formatted(
+                                                        RULE, numbers.size(), title, RULE, text));
+                            }
+                            own.add(numbers.get(text));
+                        });
+            }
+            notices.append("  texts: " + own.stream().distinct().sorted().toList() + "\n");
+        }
+        return notices.toString() + texts;
+    }
+
+    /// The legal texts of a library, by title: those in its jar, and those that it lacks.
+    private static Map<String, String> textsOf(Path jar, ZipFile zip, String declared)
+            throws IOException {
+        String name = jar.getFileName().toString();
+        Map<String, String> texts = new LinkedHashMap<>();
+        for (ZipEntry entry : entries(zip, LEGAL_FILE)) {
+            String text = new String(zip.getInputStream(entry).readAllBytes(), UTF_8);
+            texts.put(entry.getName() + " of " + name, text.replace("\r", ""));
+        }
+        if (texts.isEmpty() && declared.contains("Apache")) {
+            texts.put("Apache License 2.0", Files.readString(Path.of("../LICENSE")));
+        }
+        try (Stream<Path> files = Files.walk(ADDED_TEXTS)) {
+            for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                String library = file.getParent().getFileName().toString();
+                if (name.startsWith(library + "-")) {
+                    texts.put(file.getFileName() + " for " + library, Files.readString(file));
                 }
             }
-            notices.append(
-                    own.isEmpty()
-                            ? ""
-                            : "  texts: " + own.stream().distinct().sorted().toList() + "\n");
         }
-        return notices + "\n" + Files.readString(Path.of("src/packaging/native-code.txt")) + texts;
+        if (texts.isEmpty()) {
+            throw new IllegalStateException(
+                    name + " has no licence text: add it in a directory of " + ADDED_TEXTS);
+        }
+        return texts;
     }
 
     private static List<Path> jars() throws IOException {

@@ -1,9 +1,11 @@
 package dev.quorate.app;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.admin.BuildVersion;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystem;
@@ -12,15 +14,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The archives that `mvn package` makes.
+/// The archives that the profiles `full` and `release` make.
 @Tag("full")
 class ArchiveIT {
+    private static final Pattern CRATE =
+            Pattern.compile("(?:crates\\.io-\\p{XDigit}+|rust.deps)[/\\\\]([\\w-]+)-\\d+\\.");
+
     @TempDir private Path directory;
 
     @Test
@@ -62,10 +71,11 @@ class ArchiveIT {
     void zipHasTheLibrariesOfAllPlatformsAndANoticeForEachLibrary() throws IOException {
         List<Path> archives = new ArrayList<>();
         try (DirectoryStream<Path> found =
-                Files.newDirectoryStream(Path.of("target"), "quorate-*.zip")) {
+                Files.newDirectoryStream(
+                        Path.of("target"), "quorate-" + BuildVersion.current() + ".zip")) {
             found.forEach(archives::add);
         }
-        assumeTrue(!archives.isEmpty(), "-Dfast makes no archives");
+        assumeTrue(!archives.isEmpty(), "archives need -Pfull, without -Dfast");
         try (FileSystem zip = FileSystems.newFileSystem(archives.getFirst());
                 Stream<Path> top = Files.list(zip.getPath("/"))) {
             Path home = top.findFirst().orElseThrow();
@@ -83,17 +93,41 @@ class ArchiveIT {
                     .contains("linux-x86_64", "linux-aarch_64", "osx-x86_64", "osx-aarch_64");
             assertThat(Files.readString(home.resolve("THIRD-PARTY-NOTICES.txt")))
                     .contains(libraries)
-                    .contains("LICENSE.boringssl.txt of netty", "LICENSE.quiche.txt of netty");
+                    .contains("LICENSE.boringssl.txt of netty", "LICENSE.quiche.txt of netty")
+                    .contains(
+                            "Eclipse Public License - v 2.0", "The LevelDB Authors", "Yann Collet")
+                    .contains(cratesIn(home.resolve("lib")));
         }
+    }
+
+    /// The Rust crates that the native libraries for QUIC name, which an update of Netty may
+    /// change.
+    private static Set<String> cratesIn(Path libraries) throws IOException {
+        Set<String> crates = new TreeSet<>();
+        try (DirectoryStream<Path> jars =
+                Files.newDirectoryStream(libraries, "netty-codec-native-quic-*")) {
+            for (Path jar : jars) {
+                try (ZipInputStream in = new ZipInputStream(Files.newInputStream(jar))) {
+                    while (in.getNextEntry() != null) {
+                        CRATE.matcher(new String(in.readAllBytes(), ISO_8859_1))
+                                .results()
+                                .forEach(found -> crates.add(" " + found.group(1)));
+                    }
+                }
+            }
+        }
+        assertThat(crates).contains(" slab");
+        return crates;
     }
 
     private Path unpacked() throws IOException, InterruptedException {
         List<Path> archives = new ArrayList<>();
         try (DirectoryStream<Path> found =
-                Files.newDirectoryStream(Path.of("target"), "quorate-*.tar.gz")) {
+                Files.newDirectoryStream(
+                        Path.of("target"), "quorate-" + BuildVersion.current() + ".tar.gz")) {
             found.forEach(archives::add);
         }
-        assumeTrue(!archives.isEmpty(), "-Dfast makes no archives");
+        assumeTrue(!archives.isEmpty(), "archives need -Pfull, without -Dfast");
         Path target = Files.createDirectory(directory.resolve("unpacked"));
         Process tar =
                 new ProcessBuilder("tar", "-xzf", archives.getFirst().toString(), "-C", "" + target)

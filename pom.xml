@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.quorate</groupId>
   <artifactId>quorate</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Quorate</name>
   <description>Sharded, replicated, secured clusters for the JVM: bring a state machine.</description>
@@ -36,6 +36,8 @@
     <module>quorate-kv-sim</module>
     <module>quorate-query</module>
     <module>quorate-app</module>
+    <module>scenarios</module>
+    <module>tutorial</module>
     <module>quorate-bench</module>
     <module>quorate-peers</module>
     <module>examples</module>
@@ -82,19 +84,26 @@
     <jvm.native>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.native>
     <!-- without the second compiler, whose work pays only in tests that compute for minutes -->
     <surefire.args>-Xmx1g -XX:TieredStopAtLevel=1</surefire.args>
+    <!-- for modules whose tests only compute; they do so for minutes only in the second tier -->
+    <simulation.args>-Xms1g -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</simulation.args>
+    <!-- a class to document in a jar without API, because public repositories want Javadoc of each -->
+    <javadoc.substitute>none</javadoc.substitute>
+    <!-- the archives and packages of quorate-app; the profiles `full` and `release` make them -->
+    <archives.phase>none</archives.phase>
     <!-- The first tier of tests, and its sizes; the profile `full` has the second. -->
     <tests.tags>!full</tests.tags>
     <service.seeds>3</service.seeds>
     <sim.freshSeeds>1</sim.freshSeeds>
-    <!-- two classes at a time, in modules whose tests wait more than they compute -->
+    <!-- several classes at a time, in modules whose tests mostly wait, or for which all others wait -->
     <tests.parallel>false</tests.parallel>
+    <tests.threads>2</tests.threads>
     <tests.junit>
       junit.jupiter.execution.parallel.enabled=${tests.parallel}
       junit.jupiter.execution.parallel.mode.default=same_thread
       junit.jupiter.execution.parallel.mode.classes.default=concurrent
       junit.jupiter.execution.parallel.config.strategy=fixed
-      junit.jupiter.execution.parallel.config.fixed.parallelism=2
-      junit.jupiter.execution.parallel.config.fixed.max-pool-size=2
+      junit.jupiter.execution.parallel.config.fixed.parallelism=${tests.threads}
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size=${tests.threads}
     </tests.junit>
   </properties>
 
@@ -189,7 +198,6 @@
               <configuration>
                 <includeScope>runtime</includeScope>
                 <outputDirectory>${project.build.directory}/lib</outputDirectory>
-                <overWriteSnapshots>true</overWriteSnapshots>
               </configuration>
             </execution>
           </executions>
@@ -339,6 +347,8 @@
       <id>full</id>
       <properties>
         <tests.tags>full | sized</tests.tags>
+        <archives.phase>package</archives.phase>
+        <simulation.args>-Xms1g -Xmx1g -XX:+UseSerialGC</simulation.args>
         <service.seeds>20</service.seeds>
         <sim.freshSeeds>15</sim.freshSeeds>
       </properties>
@@ -411,10 +421,40 @@
       </build>
     </profile>
     <profile>
-      <!-- what a repository needs besides the jars: sources and Javadoc -->
+      <!-- for `./build release`: reproducible jars with sources, Javadoc and an SBOM, and the archives -->
       <id>release</id>
+      <properties>
+        <archives.phase>package</archives.phase>
+      </properties>
       <build>
         <plugins>
+          <plugin>
+            <groupId>io.github.zlika</groupId>
+            <artifactId>reproducible-build-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- our version of the jar plugin ignores project.build.outputTimestamp -->
+                <id>own-jar</id>
+                <goals><goal>strip-jar</goal></goals>
+                <phase>package</phase>
+                <configuration>
+                  <includes><include>${project.build.finalName}\.jar</include></includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <configuration>
+              <outputFormat>json</outputFormat>
+              <includeProvidedScope>false</includeProvidedScope>
+            </configuration>
+            <executions>
+              <execution><phase>verify</phase><goals><goal>makeBom</goal></goals></execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
@@ -458,11 +498,19 @@
                 <include>dev/quorate/sim/*.java</include>
                 <include>dev/quorate/spring/*.java</include>
                 <include>dev/quorate/storage/*.java</include>
+                <include>dev/quorate/tables/*.java</include>
+                <include>dev/quorate/tables/array/*.java</include>
+                <include>dev/quorate/tables/graph/*.java</include>
+                <include>dev/quorate/tables/relation/*.java</include>
+                <include>dev/quorate/tables/search/*.java</include>
+                <include>dev/quorate/tables/series/*.java</include>
+                <include>dev/quorate/tables/store/*.java</include>
                 <include>dev/quorate/transport/*.java</include>
                 <include>dev/quorate/types/*.java</include>
                 <include>dev/quorate/app/AdminInterface.java</include>
                 <include>dev/quorate/kv/command/KeyChange.java</include>
                 <include>dev/quorate/kvsim/EntitySimulation.java</include>
+                <include>${javadoc.substitute}</include>
               </sourceFileIncludes>
               <!-- the module's own jar, for the classes whose sources are left out -->
               <additionalDependencies>

@@ -1,9 +1,9 @@
-# An image of Quorate. From the source tree, after `mvn package`:
-#   docker build -t quorate -f deploy/Dockerfile quorate-app/target
+# An image of Quorate. From the source tree, after `./build release`:
+#   docker build -t quorate -f deploy/Dockerfile target/release
 # The node's directory is /var/lib/quorate. An empty one needs the variables QUORATE_CLUSTER_NAME,
 # QUORATE_CLUSTER_SECRET_FILE and QUORATE_CLUSTER_FOUNDERS.
 FROM eclipse-temurin:25-jre
-ARG VERSION=0.1.0-SNAPSHOT
+ARG VERSION=0.2.0
 ADD quorate-${VERSION}.tar.gz /opt/
 RUN ln -s /opt/quorate-${VERSION}/bin/quorate /usr/local/bin/quorate \
     && useradd --uid 10001 --create-home --home-dir /var/lib/quorate quorate

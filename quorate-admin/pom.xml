@@ -4,9 +4,11 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-admin</artifactId>
+  <name>quorate-admin</name>
+  <description>The admin interface, console, metrics and backups of a node.</description>
 
   <properties>
     <tests.parallel>true</tests.parallel>

@@ -4,9 +4,11 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-app</artifactId>
+  <name>quorate-app</name>
+  <description>The quorate command and the ready-to-run node.</description>
 
   <properties>
     <crash.rounds>5</crash.rounds>
@@ -297,7 +299,7 @@
               <execution>
                 <!-- this library has itself compiled for 15 systems, which is most of its size -->
                 <id>without-natives</id>
-                <phase>package</phase>
+                <phase>${archives.phase}</phase>
                 <goals><goal>unpack</goal></goals>
                 <configuration>
                   <artifactItems>
@@ -311,7 +313,7 @@
               </execution>
               <execution>
                 <id>third-parties</id>
-                <phase>package</phase>
+                <phase>${archives.phase}</phase>
                 <goals><goal>build-classpath</goal></goals>
                 <configuration>
                   <includeScope>runtime</includeScope>
@@ -327,7 +329,7 @@
             <executions>
               <execution>
                 <id>completion</id>
-                <phase>package</phase>
+                <phase>${archives.phase}</phase>
                 <goals><goal>exec</goal></goals>
                 <configuration>
                   <executable>${project.basedir}/../quorate</executable>
@@ -338,7 +340,7 @@
               </execution>
               <execution>
                 <id>documents</id>
-                <phase>package</phase>
+                <phase>${archives.phase}</phase>
                 <goals><goal>exec</goal></goals>
                 <configuration>
                   <executable>bash</executable>
@@ -361,7 +363,7 @@
             <executions>
               <execution>
                 <id>rocksdbjni</id>
-                <phase>package</phase>
+                <phase>${archives.phase}</phase>
                 <goals><goal>single</goal></goals>
                 <configuration>
                   <descriptors><descriptor>src/main/assembly/rocksdbjni.xml</descriptor></descriptors>
@@ -372,7 +374,7 @@
               </execution>
               <execution>
                 <id>archives</id>
-                <phase>package</phase>
+                <phase>${archives.phase}</phase>
                 <goals><goal>single</goal></goals>
                 <configuration>
                   <descriptors>
@@ -435,7 +437,7 @@
             <executions>
               <execution>
                 <id>debian-amd64</id>
-                <phase>package</phase>
+                <phase>${archives.phase}</phase>
                 <goals><goal>jdeb</goal></goals>
                 <configuration>
                   <deb>${project.build.directory}/quorate_[[version]]_amd64.deb</deb>
@@ -452,7 +454,7 @@
               </execution>
               <execution>
                 <id>debian-arm64</id>
-                <phase>package</phase>
+                <phase>${archives.phase}</phase>
                 <goals><goal>jdeb</goal></goals>
                 <configuration>
                   <deb>${project.build.directory}/quorate_[[version]]_arm64.deb</deb>

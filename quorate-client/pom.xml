@@ -4,9 +4,11 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-client</artifactId>
+  <name>quorate-client</name>
+  <description>The client for Java 17: entities, services, locks and the change feed.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>

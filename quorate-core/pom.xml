@@ -4,13 +4,15 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-core</artifactId>
+  <name>quorate-core</name>
+  <description>Raft, metadata, placement and transactions as pure state machines, and the API for state machines.</description>
 
   <properties>
-    <!-- its tests compute for minutes -->
-    <surefire.args>-Xmx1g</surefire.args>
+    <tests.parallel>true</tests.parallel>
+    <surefire.args>${simulation.args}</surefire.args>
   </properties>
 
   <dependencies>

@@ -4,9 +4,11 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-entities</artifactId>
+  <name>quorate-entities</name>
+  <description>Keyed state on disk, defined by records and handlers.</description>
 
   <properties>
     <tests.parallel>true</tests.parallel>

@@ -4,14 +4,11 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-kv-sim</artifactId>
-
-  <properties>
-    <!-- its tests compute for minutes -->
-    <surefire.args>-Xmx1g</surefire.args>
-  </properties>
+  <name>quorate-kv-sim</name>
+  <description>The simulator for entities and the key-value store.</description>
 
   <dependencies>
     <dependency>
@@ -33,16 +30,6 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -4,9 +4,11 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-kv</artifactId>
+  <name>quorate-kv</name>
+  <description>The key-value store that speaks the Redis Cluster protocol.</description>
 
   <properties>
     <tests.parallel>true</tests.parallel>

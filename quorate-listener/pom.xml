@@ -4,9 +4,11 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-listener</artifactId>
+  <name>quorate-listener</name>
+  <description>Serves the clients of an application over the Redis protocol.</description>
 
   <properties>
     <tests.parallel>true</tests.parallel>

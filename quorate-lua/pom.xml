@@ -4,13 +4,15 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-lua</artifactId>
+  <name>quorate-lua</name>
+  <description>The deterministic Lua interpreter of the key-value store.</description>
 
   <properties>
     <!-- no part of the public API -->
-    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <javadoc.substitute>dev/quorate/lua/vm/LuaMachine.java</javadoc.substitute>
   </properties>
 
   <dependencies>

@@ -4,9 +4,11 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-messages</artifactId>
+  <name>quorate-messages</name>
+  <description>The types of messages that nodes and clients of Quorate share.</description>
 
   <properties>
     <!-- programs that are not nodes share these types -->

@@ -4,12 +4,16 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-node</artifactId>
+  <name>quorate-node</name>
+  <description>A node of a Quorate cluster inside an application.</description>
 
   <properties>
     <tests.parallel>true</tests.parallel>
+    <!-- all later modules wait for this one, so it has the machine to itself -->
+    <tests.threads>3</tests.threads>
   </properties>
 
   <dependencies>

@@ -4,9 +4,11 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-query</artifactId>
+  <name>quorate-query</name>
+  <description>Tables, and queries over all shards.</description>
 
   <dependencies>
     <dependency>

@@ -4,14 +4,16 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-rows</artifactId>
+  <name>quorate-rows</name>
+  <description>Replicated rows in RocksDB or memory, for the key-value store and for entities.</description>
 
   <properties>
-    <tests.parallel>true</tests.parallel>
     <!-- no API -->
-    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <javadoc.substitute>dev/quorate/kv/engine/Engine.java</javadoc.substitute>
+    <tests.parallel>true</tests.parallel>
   </properties>
 
   <dependencies>

@@ -4,13 +4,15 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-s3</artifactId>
+  <name>quorate-s3</name>
+  <description>Backups in S3 buckets.</description>
 
   <properties>
     <!-- no API -->
-    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <javadoc.substitute>dev/quorate/s3/S3Buckets.java</javadoc.substitute>
   </properties>
 
   <dependencies>

@@ -4,13 +4,14 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-sim</artifactId>
+  <name>quorate-sim</name>
+  <description>The simulator and the test kit for services and state machines.</description>
 
   <properties>
-    <!-- its tests compute for minutes -->
-    <surefire.args>-Xmx1g</surefire.args>
+    <surefire.args>${simulation.args}</surefire.args>
   </properties>
 
   <dependencies>

@@ -4,9 +4,11 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-spring-boot-starter</artifactId>
+  <name>quorate-spring-boot-starter</name>
+  <description>A node or client of Quorate in a Spring Boot application.</description>
 
   <properties>
     <!-- as a client it runs on Java 17; the classes for a node are loaded only beside quorate-node -->

@@ -4,9 +4,11 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-storage</artifactId>
+  <name>quorate-storage</name>
+  <description>The journal and the files of a node.</description>
 
   <properties>
     <tests.parallel>true</tests.parallel>

@@ -4,9 +4,11 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>quorate-transport</artifactId>
+  <name>quorate-transport</name>
+  <description>QUIC and TCP links with mutual TLS, certificates and enrolment.</description>
 
   <properties>
     <tests.parallel>true</tests.parallel>

@@ -204,7 +204,7 @@ final class Attack {
     }
 
     private void simulate(List<String> scenarios, long firstSeed, int seeds) {
-        Stream.of("quorate-sim", "quorate-kv-sim")
+        Stream.of("quorate-sim", "scenarios")
                 .flatMap(module ->
                         read(Path.of("..", module, "src/test/resources/regressions.txt")).lines())
                 .map(line -> line.split(" +", 3))

@@ -354,6 +354,10 @@ class ArchitectureTest {
         ApiSurface.declared(ALL).forEach(type -> expected.add(type.getPackageName()));
         RELEASED_IN_SIGNATURES.forEach(
                 name -> expected.add(ALL.get("dev.quorate." + name).getPackageName()));
+        ALL.stream()
+                .map(JavaClass::getPackageName)
+                .filter(name -> name.startsWith("dev.quorate.tables"))
+                .forEach(expected::add);
 
         assertThat(
                         find(
@@ -363,7 +367,7 @@ class ArchitectureTest {
                 .hasSameElementsAs(expected);
         // these jars have no descriptor
         expected.removeIf(
-                name -> name.matches("dev\\.quorate\\.(kv|kvsim|entities|app|spring)\\b.*"));
+                name -> name.matches("dev\\.quorate\\.(kv|kvsim|entities|app|spring|tables)\\b.*"));
         assertThat(find("exports (\\S+);", descriptors())).hasSameElementsAs(expected);
     }
 

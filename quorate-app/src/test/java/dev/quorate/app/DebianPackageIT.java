@@ -2,20 +2,28 @@ package dev.quorate.app;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.admin.BuildVersion;
+import dev.quorate.app.cluster.FreePorts;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisException;
 
-/// The Debian package that `mvn package` makes, installed in a directory.
+/// The Debian package that the profiles `full` and `release` make, installed in a directory.
 @Tag("full")
 class DebianPackageIT {
     private static final String ACCOUNT = "root:x:0:0::/root:/bin/sh\n";
@@ -32,10 +40,12 @@ class DebianPackageIT {
         architecture = run("dpkg", "--print-architecture").strip();
         List<Path> packages = new ArrayList<>();
         try (DirectoryStream<Path> found =
-                Files.newDirectoryStream(Path.of("target"), "quorate_*_" + architecture + ".deb")) {
+                Files.newDirectoryStream(
+                        Path.of("target"),
+                        "quorate_" + BuildVersion.current() + "_" + architecture + ".deb")) {
             found.forEach(packages::add);
         }
-        assumeTrue(!packages.isEmpty(), "-Dfast makes no packages");
+        assumeTrue(!packages.isEmpty(), "packages need -Pfull, without -Dfast");
         packageFile = packages.getFirst().toAbsolutePath();
     }
 
@@ -64,16 +74,7 @@ class DebianPackageIT {
 
     @Test
     void updatesKeepConfigurationAndData() throws Exception {
-        assumeTrue(run("id", "-u").strip().equals("0"), "only root may install");
-        for (String path :
-                List.of("var/lib/dpkg/info", "var/lib/dpkg/updates", "etc/default", "var/tmp")) {
-            Files.createDirectories(root.resolve(path));
-        }
-        Files.createFile(root.resolve("var/lib/dpkg/status"));
-        Files.writeString(root.resolve("etc/passwd"), ACCOUNT);
-        Files.writeString(root.resolve("etc/group"), "root:x:0:\n");
-
-        dpkg("--install", packageFile.toString());
+        install();
         Path home = root.resolve("var/lib/quorate");
         assertThat(root.resolve("etc/passwd"))
                 .content()
@@ -93,6 +94,72 @@ class DebianPackageIT {
         assertThat(home.resolve("quorate.toml")).exists();
         assertThat(settings).doesNotExist();
         assertThat(root.resolve("opt/quorate")).doesNotExist();
+    }
+
+    @Test
+    void installedPackageFormsAClusterAndServesAWrite() throws Exception {
+        install();
+        String quorate = root.resolve("opt/quorate/bin/quorate").toString();
+        Path secret = directory.resolve("secret");
+        run(quorate, "secret", secret.toString());
+        FreePorts ports = new FreePorts(new Random());
+        List<String> founders = Stream.generate(() -> "127.0.0.1:" + ports.any()).limit(3).toList();
+        List<String> clients = Stream.generate(() -> "127.0.0.1:" + ports.any()).limit(3).toList();
+        List<Process> nodes = new ArrayList<>();
+        try {
+            for (int i = 0; i < founders.size(); i++) {
+                Path home = Files.createDirectory(directory.resolve("node-" + i));
+                ProcessBuilder node = process(List.of(quorate, "start", "--dir", home.toString()));
+                node.environment()
+                        .putAll(
+                                Map.of(
+                                        "QUORATE_CLUSTER_NAME",
+                                        "installed",
+                                        "QUORATE_CLUSTER_SECRET_FILE",
+                                        secret.toString(),
+                                        "QUORATE_CLUSTER_FOUNDERS",
+                                        String.join(",", founders),
+                                        "QUORATE_LINKS_LISTEN",
+                                        founders.get(i),
+                                        "QUORATE_REDIS_LISTEN",
+                                        "127.0.0.1:" + ports.any(),
+                                        "QUORATE_REDIS_PLAIN",
+                                        clients.get(i),
+                                        "QUORATE_ADMIN_LISTEN",
+                                        "127.0.0.1:" + ports.any(),
+                                        "QUORATE_MEMORY",
+                                        "512MiB",
+                                        "QUORATE_JAVA_OPTS",
+                                        "-XX:TieredStopAtLevel=1"));
+                nodes.add(node.redirectOutput(directory.resolve(i + ".log").toFile()).start());
+            }
+
+            await("a write through one node is read through another")
+                    .atMost(Clusters.READY)
+                    .ignoreExceptionsInstanceOf(JedisException.class)
+                    .untilAsserted(() -> {
+                        try (Jedis first = RedisBank.connect(clients.getFirst());
+                                Jedis last = RedisBank.connect(clients.getLast())) {
+                            first.set("hello", "world");
+                            assertThat(last.get("hello")).isEqualTo("world");
+                        }
+                    });
+        } finally {
+            nodes.forEach(node -> node.destroyForcibly().onExit().join());
+        }
+    }
+
+    private void install() throws IOException, InterruptedException {
+        assumeTrue(run("id", "-u").strip().equals("0"), "only root may install");
+        for (String path :
+                List.of("var/lib/dpkg/info", "var/lib/dpkg/updates", "etc/default", "var/tmp")) {
+            Files.createDirectories(root.resolve(path));
+        }
+        Files.createFile(root.resolve("var/lib/dpkg/status"));
+        Files.writeString(root.resolve("etc/passwd"), ACCOUNT);
+        Files.writeString(root.resolve("etc/group"), "root:x:0:\n");
+
+        dpkg("--install", packageFile.toString());
     }
 
     @Test

@@ -1,0 +1,76 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+    tags: ['v*']
+  pull_request:
+  schedule:
+    - cron: '17 2 * * 0'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.ref }}-${{ github.event_name }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    # Debian, because the tests install its packages; privileged, for network namespaces and small disks
+    container:
+      image: debian:12
+      options: --privileged --init
+    timeout-minutes: 360
+    steps:
+      - name: Install what the actions and the build need
+        run: apt-get update -q && apt-get install -q -y --no-install-recommends bzip2 ca-certificates curl git maven openssl python3
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # earlier releases are built from the history
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Test; everything once a week and for tags
+        env:
+          SCOPE: ${{ (github.event_name == 'schedule' || github.ref_type == 'tag') && '--all' || '' }}
+        run: |
+          git config --global --add safe.directory "$PWD"
+          .ci/run ${SCOPE:+"$SCOPE"}
+
+  release:
+    if: github.event_name != 'pull_request'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Install Gradle and mdBook
+        run: |
+          micromamba create -q -y -p "$RUNNER_TEMP/programs" -c conda-forge --no-deps 'gradle>=9.1' 'mdbook>=0.5'
+          echo "$RUNNER_TEMP/programs/bin" >>"$GITHUB_PATH"
+      - run: ./build release-check
+      - run: ./build site
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release
+          path: |
+            target/release
+            target/site

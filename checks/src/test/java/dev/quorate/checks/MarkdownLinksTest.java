@@ -32,6 +32,23 @@ class MarkdownLinksTest {
         assertThat(broken).isEmpty();
     }
 
+    /// The site has only the pages that an index lists.
+    @Test
+    void everyPageOfTheManualIsInAnIndex() throws IOException {
+        Path docs = ProjectFiles.ROOT.resolve("docs");
+        List<Path> pages =
+                ProjectFiles.endingWith(".md").stream()
+                        .filter(page -> page.startsWith(docs))
+                        .toList();
+        Set<Path> listed = new HashSet<>(Set.of(docs.resolve("README.md")));
+        for (Path index : pages.stream().filter(page -> page.endsWith("README.md")).toList()) {
+            LINK.matcher(prose(index))
+                    .results()
+                    .forEach(link -> listed.add(index.resolveSibling(link.group(1)).normalize()));
+        }
+        assertThat(pages).isNotEmpty().isSubsetOf(listed);
+    }
+
     @Test
     void missingFilesAndHeadingsAreFound(@TempDir Path directory) throws IOException {
         String text =

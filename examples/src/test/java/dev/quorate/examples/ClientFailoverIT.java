@@ -76,6 +76,7 @@ class ClientFailoverIT {
                 assertThat(client.entity("counter", "" + key).ask(new Counter.Add(0)))
                         .isEqualTo(acknowledged);
             }
+            assertThat(ServedCounter.visit(ServedCounter.address(port, 3))).isEqualTo(1);
             // a watch may also end, if no replica has kept the changes across its restart
             await().atMost(LIMIT)
                     .until(() ->

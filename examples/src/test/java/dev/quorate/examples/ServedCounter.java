@@ -1,6 +1,8 @@
 package dev.quorate.examples;
 
+import dev.quorate.client.QuorateClient;
 import dev.quorate.entities.Entities;
+import dev.quorate.examples.Counter.Add;
 import dev.quorate.listener.QuorateListener;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.config.QuorateConfig;
@@ -14,6 +16,13 @@ final class ServedCounter {
     /// The address of a node's listener, three ports above that of its links.
     static String address(int firstPort, int number) {
         return "127.0.0.1:" + (firstPort + 2 + number);
+    }
+
+    /// The README's client.
+    static long visit(String... addresses) {
+        try (QuorateClient client = QuorateClient.builder(addresses).connect()) {
+            return client.entity("counter", "visits").ask(new Add(1));
+        }
     }
 
     public static void main(String[] args) throws Exception {

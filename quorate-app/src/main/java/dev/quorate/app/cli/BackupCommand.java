@@ -63,7 +63,7 @@ public final class BackupCommand implements Callable<Integer> {
             names = "--cancel",
             description =
                     "Ends the backup that any node is writing, and leaves no files. Exit code 1 if"
-                        + " there is none.")
+                            + " there is none.")
     private boolean cancels;
 
     @SuppressWarnings("NullAway.Init") // set by picocli

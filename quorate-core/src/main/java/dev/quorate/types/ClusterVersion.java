@@ -21,8 +21,11 @@ public final class ClusterVersion {
     /// Stored declarations of tables, and corrected results of commands.
     public static final int V5 = 5;
 
+    /// The version of release 0.3.0. [ClusterFeature] lists what it enables.
+    public static final int V6 = 6;
+
     /// The newest version that this build supports.
-    public static final int LATEST = V5;
+    public static final int LATEST = V6;
 
     private ClusterVersion() {}
 }

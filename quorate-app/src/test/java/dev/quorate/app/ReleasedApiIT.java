@@ -3,6 +3,8 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.quorate.client.QuorateClient;
+import dev.quorate.kvsim.EntitySimulation;
 import dev.quorate.metadata.MetadataApplier;
 import dev.quorate.sim.ServiceSimulation;
 import dev.quorate.tables.relation.Relation;
@@ -44,6 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Programs written for the [ApiSurface] of a release compile and run with the current build.
 @Tag("full")
+@Tag("always")
 class ReleasedApiIT {
     @TempDir private Path directory;
 
@@ -168,9 +171,13 @@ class ReleasedApiIT {
                             new ClassFileImporter().importJar(jar), version.clusterVersion());
             assertThat(promised)
                     .contains("dev.quorate.node.Quorate", "dev.quorate.core.NodeInput$Reach");
-            if (version == ReleasedVersion.THIRD) {
+            if (version.compareTo(ReleasedVersion.THIRD) >= 0) {
                 assertThat(promised)
                         .contains(Relation.class.getName(), MetadataApplier.class.getName());
+            }
+            if (version.compareTo(ReleasedVersion.FOURTH) >= 0) {
+                assertThat(promised)
+                        .contains(QuorateClient.class.getName(), EntitySimulation.class.getName());
             }
             return promised;
         }
@@ -179,7 +186,8 @@ class ReleasedApiIT {
     /// The packaged program, the test kit, and tables with their libraries.
     private static List<Path> currentJars() throws Exception {
         List<Path> jars = new ArrayList<>(ReleasedProgram.currentJars());
-        for (Class<?> one : List.of(ServiceSimulation.class, Relation.class)) {
+        for (Class<?> one :
+                List.of(ServiceSimulation.class, EntitySimulation.class, Relation.class)) {
             jars.add(Path.of(one.getProtectionDomain().getCodeSource().getLocation().toURI()));
         }
         jars.addAll(ReleasedProgram.otherLibraries());

@@ -7,7 +7,8 @@ import java.io.IOException;
 enum ReleasedVersion {
     FIRST("2184bf9", ClusterVersion.V1),
     SECOND("24ff7e1", ClusterVersion.V3),
-    THIRD("acc500d9", ClusterVersion.V4);
+    THIRD("acc500d9", ClusterVersion.V4),
+    FOURTH("9b7c3332", ClusterVersion.V5);
 
     private final String commit;
     private final int clusterVersion;

@@ -22,6 +22,7 @@ import redis.clients.jedis.JedisCluster;
 /// Upgrades a cluster of the released build to the current one, node by node, while clients write.
 /// Until the upgrade is finalized, a node can return to the released build.
 @Tag("full")
+@Tag("always")
 class RollingUpgradeIT {
     private static final int GROUPS = 2;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -139,7 +140,8 @@ class RollingUpgradeIT {
                             "catalog has format "
                                     + ClusterVersion.LATEST
                                     + "; this build reads format 1";
-                    case SECOND, THIRD -> "the cluster was upgraded to " + ClusterVersion.LATEST;
+                    case SECOND, THIRD, FOURTH ->
+                            "the cluster was upgraded to " + ClusterVersion.LATEST;
                 };
         assertThat(fleet.lastOutput(3)).contains(refusal);
     }

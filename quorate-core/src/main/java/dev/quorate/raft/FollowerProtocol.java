@@ -235,6 +235,17 @@ final class FollowerProtocol {
                         replica.term(), last.index() + 1, last.term(), last.index(), round));
     }
 
+    /// Replies to the current leader, which looks for a successor.
+    void reportApplied(Member from) {
+        if (replica.role() instanceof Follower follower
+                && from.equals(follower.leader())
+                && replica.mayCampaign()) {
+            persistence.sendAfterSync(
+                    from,
+                    new RaftMessage.AppliedReply(replica.term(), replica.applier().appliedIndex()));
+        }
+    }
+
     /// See [Raft#isBehind].
     boolean isBehind(Follower follower) {
         return follower.needsSnapshot()

@@ -7,6 +7,7 @@ import dev.quorate.types.Member;
 import dev.quorate.types.Moment;
 import dev.quorate.types.ReplicaId;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The leader's work at every heartbeat: sends heartbeats, checks whether a quorum still answers,
@@ -24,6 +25,9 @@ final class HeartbeatRounds {
     /// been elected before, which is safe. If there is none, because the followers are only slow, a
     /// new election would take longer than their answers.
     private static final int SILENT_CHECKS_MAX = 3;
+
+    /// Limits the wait of a leader whose entries seem to be refused.
+    private static final int BLOCKED_CHECKS_MAX = 12;
 
     /// The log is kept this many times longer for a follower that answers than for a silent one.
     private static final int ACTIVE_FACTOR = 4;
@@ -43,6 +47,8 @@ final class HeartbeatRounds {
     private final RaftConfig config;
     private final LogReplication replication;
     private final PreferredLeader preferredLeader;
+    private int blockedChecks;
+    private int refusedTerms;
 
     HeartbeatRounds(Replica replica, LogReplication replication) {
         this.replica = replica;
@@ -69,11 +75,7 @@ final class HeartbeatRounds {
                 replica.enterTerm(now, replica.term(), null, out);
                 return;
             }
-            long limit = replica.logMicros(now) + RaftConfig.Timing.CLOCK_SKEW_MICROS_MAX;
-            if (leader.committedNothingSinceCheck(replica.commitIndex())
-                    && log.isStampedBeyond(limit, replica.commitIndex())) {
-                // entries stamped by a clock that was ahead: followers refuse them and everything
-                // after them
+            if (seemsRefused(now, leader)) {
                 replica.deferElection();
                 replica.enterTerm(now, replica.term(), null, out);
                 return;
@@ -96,6 +98,26 @@ final class HeartbeatRounds {
         replication.beat(now, leader, out);
         replica.compact(out);
         handOver(now, leader, interval, out);
+    }
+
+    /// Whether followers seem to refuse entries that a clock which was ahead has stamped, and
+    /// everything after them. They may only be slow while this clock is behind, so a leader that is
+    /// elected again waits one quorum check longer each time.
+    private boolean seemsRefused(Moment now, Leader leader) {
+        long limit = replica.logMicros(now) + RaftConfig.Timing.CLOCK_SKEW_MICROS_MAX;
+        if (log.lastStampMicros() <= limit) {
+            refusedTerms = 0;
+        }
+        boolean isBlocked =
+                leader.committedNothingSinceCheck(replica.commitIndex())
+                        && log.isStampedBeyond(limit, replica.commitIndex());
+        blockedChecks = isBlocked ? blockedChecks + 1 : 0;
+        if (blockedChecks <= refusedTerms) {
+            return false;
+        }
+        blockedChecks = 0;
+        refusedTerms = Math.min(refusedTerms + 1, BLOCKED_CHECKS_MAX);
+        return true;
     }
 
     /// Whether heartbeats are due. While all followers accept appends, these show that the leader
@@ -219,7 +241,12 @@ final class HeartbeatRounds {
     }
 
     void begin(Moment now, Leader leader, Progress successor) {
-        long deadline = now.nanos() + replica.electionTimer().electionNanos();
+        begin(now, leader, successor, 0);
+    }
+
+    /// @param slowNanos further time for a slow successor to write the end of the log
+    private void begin(Moment now, Leader leader, Progress successor, long slowNanos) {
+        long deadline = now.nanos() + replica.electionTimer().electionNanos() + slowNanos;
         long writesNanos = 4 * replica.persistence().paceNanos();
         leader.handover(new Handover(successor, deadline, writesNanos));
     }
@@ -286,9 +313,11 @@ final class HeartbeatRounds {
     /// The hand-over needs no write of this node.
     private @Nullable Progress successorOfStalled(Moment now, Leader leader) {
         Progress best = fittest(now, leader);
+        // a stalled state machine leaves the journal working, which then counts for the successor
+        boolean ownJournalWorks = !replica.stalls().isDiskStalled();
         if (best == null
                 || !isWorking(now, best)
-                || !leader.isQuorumWithoutLeader(one -> isWorking(now, one))) {
+                || !leader.isQuorum(one -> canStore(now, leader, one), ownJournalWorks)) {
             return null;
         }
         boolean isAhead =
@@ -296,6 +325,50 @@ final class HeartbeatRounds {
                         ? best.matchIndex() > replica.persistence().durableIndex()
                         : best.matchIndex() >= replica.commitIndex();
         return isAhead ? best : null;
+    }
+
+    /// Whether a follower would store a successor's entries. One that this leader cannot supply has
+    /// no way to show that, so in the end its replies suffice.
+    private boolean canStore(Moment now, Leader leader, Progress follower) {
+        return isWorking(now, follower)
+                || (leader.probe().isStuck()
+                        && follower.waitsForLeader()
+                        && !isSilent(now, follower));
+    }
+
+    /// The best voter that passes a test, for which it is asked how far it has applied the log;
+    /// null if none does.
+    private @Nullable Progress bestApplying(
+            Moment now, Leader leader, Predicate<Progress> test, Effects out) {
+        Progress best = null;
+        for (Progress one : leader.followers()) {
+            if (replica.configuration().isVoter(one.id()) && !isSilent(now, one)) {
+                out.emit(new Send(one.peer(), new RaftMessage.AppliedRequest(replica.term())));
+                boolean isBetter =
+                        best == null
+                                || (one.timesNotElected() == best.timesNotElected()
+                                        ? fitter(now, one, best)
+                                        : one.timesNotElected() < best.timesNotElected());
+                best = isBetter && test.test(one) ? one : best;
+            }
+        }
+        return best;
+    }
+
+    /// A follower with a slow disk or a wrong clock that is up to date. It accepts writes, which a
+    /// leader without disk space does not.
+    private @Nullable Progress impairedWithRoom(Moment now, Leader leader, Effects out) {
+        Predicate<Progress> hasRoom =
+                one ->
+                        !isSilent(now, one)
+                                && (one.isOnlySlow(now.nanos()) || one.isFit(now.nanos()));
+        return leader.followers().stream().anyMatch(hasRoom)
+                ? bestApplying(
+                        now,
+                        leader,
+                        hasRoom.and(one -> one.appliedIndex() >= replica.commitIndex()),
+                        out)
+                : null;
     }
 
     private boolean isWorking(Moment now, Progress follower) {
@@ -314,6 +387,13 @@ final class HeartbeatRounds {
             }
             return;
         }
+        SuccessorProbe probe = leader.probe();
+        Progress proven =
+                probe.isProbing() ? bestApplying(now, leader, probe::isProven, out) : null;
+        if (proven != null) {
+            begin(now, leader, proven, probe.finish());
+            return;
+        }
         Progress rescuer = replica.stalls().isStalled() ? successorOfStalled(now, leader) : null;
         if (rescuer != null) {
             begin(now, leader, rescuer);
@@ -327,6 +407,9 @@ final class HeartbeatRounds {
             return;
         }
         Progress better = betterLeader(now, leader);
+        if (better == null && replica.lacksRoom()) {
+            better = impairedWithRoom(now, leader, out);
+        }
         boolean healthy =
                 better != null
                         && replica.configuration().isVoter(better.id())

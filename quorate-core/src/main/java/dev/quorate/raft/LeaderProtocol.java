@@ -206,6 +206,13 @@ final class LeaderProtocol {
         }
     }
 
+    void applied(Moment now, Member from, RaftMessage.AppliedReply reply, Effects out) {
+        Progress follower = heard(now, from, reply.term(), /* round= */ 0, out);
+        if (follower != null) {
+            follower.appliedIndex(reply.appliedIndex());
+        }
+    }
+
     /// Records an answer in the current term: its sender accepted this leader when it sent it.
     private @Nullable Progress heard(
             Moment now, Member from, long replyTerm, long round, Effects out) {
@@ -245,6 +252,9 @@ final class LeaderProtocol {
                 && leader.handover() == null
                 && replica.persistence().durableIndex() == log.lastIndex()) {
             // an idle group has no entry with which a successor could show that its disk works
+            append(now, Entry.Kind.NOOP, Bytes.EMPTY);
+        }
+        if (leader.probe().beat(replica, leader)) {
             append(now, Entry.Kind.NOOP, Bytes.EMPTY);
         }
         heartbeats.beat(now, leader, out);

@@ -113,6 +113,9 @@ final class Progress {
     /// When that report expires, unless it is repeated.
     private long statusUntilNanos;
 
+    /// See [#appliedIndex()].
+    private long appliedIndex;
+
     /// Failed leadership transfers to this follower.
     private int timesNotElected;
 
@@ -201,6 +204,28 @@ final class Progress {
     /// Whether the follower has no reported impairment.
     boolean isFit(long nowNanos) {
         return status == null || nowNanos - statusUntilNanos >= 0;
+    }
+
+    /// Whether slowness is the only impairment that the follower reports.
+    boolean isOnlySlow(long nowNanos) {
+        return status != null
+                && !isFit(nowNanos)
+                && status.snapshotFrom() == 0
+                && !status.lacksRoom();
+    }
+
+    /// Whether the follower waits for entries from the leader's disk, or for its snapshot.
+    boolean waitsForLeader() {
+        return readingLog || waitsForSnapshot();
+    }
+
+    /// The index in the follower's latest [RaftMessage.AppliedReply]; 0 before.
+    long appliedIndex() {
+        return appliedIndex;
+    }
+
+    void appliedIndex(long index) {
+        appliedIndex = index;
     }
 
     /// Records a failed hand-over to this follower.

@@ -437,6 +437,8 @@ public final class Raft {
             case RaftMessage.Removed(long _, long configIndex) -> removed(configIndex, out);
             case RaftMessage.Sleep request -> sleep.asked(now, from, request, out);
             case RaftMessage.SleepAgreed reply -> sleep.agreed(now, from, reply);
+            case RaftMessage.AppliedRequest _ -> followerProtocol.reportApplied(from);
+            case RaftMessage.AppliedReply reply -> leaderProtocol.applied(now, from, reply, out);
             case RaftMessage.DataLost loss -> followerProtocol.dataLost(from, loss, out);
         }
     }

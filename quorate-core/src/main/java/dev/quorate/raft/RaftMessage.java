@@ -118,6 +118,12 @@ public sealed interface RaftMessage {
     /// Answers a [Sleep]: the follower sleeps.
     record SleepAgreed(long term, long lastIndex) implements RaftMessage {}
 
+    /// Asks how far a follower has applied the log. Only a leader that cannot serve asks.
+    record AppliedRequest(long term) implements RaftMessage {}
+
+    /// Answers an [AppliedRequest], if the follower is willing to lead.
+    record AppliedReply(long term, long appliedIndex) implements RaftMessage {}
+
     /// Informs a replica that asks for votes that the group has removed it. This is final, because
     /// replica ids are never reused (rule R6).
     ///

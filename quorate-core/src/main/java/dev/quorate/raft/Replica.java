@@ -114,7 +114,11 @@ final class Replica {
 
     /// Checks whether the state machine makes progress. Called at every heartbeat.
     void sampleApply(Moment now) {
-        boolean isApplying = applier.isOpen() && !applier.isIdle() && !applyFailed;
+        // entries also wait while the state machine opens, or its lane has no credit
+        boolean isApplying =
+                !applyFailed
+                        && ((applier.isOpen() && !applier.isIdle())
+                                || applier.appliedIndex() < applyLimit());
         stalls.beat(now.nanos(), isApplying, applier.appliedIndex());
     }
 

@@ -189,6 +189,7 @@ sealed interface Role {
         private final long firstIndex;
         private final LeaderLease lease;
         private final Reads reads = new Reads();
+        private final SuccessorProbe probe = new SuccessorProbe();
         private final List<Progress> followers = new ArrayList<>();
         private final List<Progress> departing = new ArrayList<>();
         private final List<Progress> firstToAnswer = new ArrayList<>(2);
@@ -225,6 +226,10 @@ sealed interface Role {
 
         LeaderLease lease() {
             return lease;
+        }
+
+        SuccessorProbe probe() {
+            return probe;
         }
 
         Reads reads() {
@@ -304,9 +309,9 @@ sealed interface Role {
             return quorum.agreed(Progress::matchIndex, ownDurable);
         }
 
-        /// Whether followers that pass the test are a quorum without this leader.
-        boolean isQuorumWithoutLeader(Predicate<Progress> test) {
-            return quorum.agreed(follower -> test.test(follower) ? 1 : 0, 0) == 1;
+        /// Whether the followers that pass the test are a quorum, with or without this leader.
+        boolean isQuorum(Predicate<Progress> test, boolean withLeader) {
+            return quorum.agreed(follower -> test.test(follower) ? 1 : 0, withLeader ? 1 : 0) == 1;
         }
 
         /// The latest round that a quorum has answered.

@@ -37,7 +37,9 @@ public enum Feature {
     /// Relays frames between other nodes, and accepts relayed frames.
     RELAYS(14),
     /// Accepts more credit for a bulk transfer than its first window.
-    GROWING_WINDOWS(15);
+    GROWING_WINDOWS(15),
+    /// Accepts [dev.quorate.raft.RaftMessage.AppliedRequest] and its answer.
+    APPLIED_INDEXES(16);
 
     private final long bit;
 

@@ -5,6 +5,8 @@ import dev.quorate.raft.RaftMessage;
 import dev.quorate.raft.RaftMessage.AppendAccepted;
 import dev.quorate.raft.RaftMessage.AppendRejected;
 import dev.quorate.raft.RaftMessage.AppendRequest;
+import dev.quorate.raft.RaftMessage.AppliedReply;
+import dev.quorate.raft.RaftMessage.AppliedRequest;
 import dev.quorate.raft.RaftMessage.DataLost;
 import dev.quorate.raft.RaftMessage.FollowerStatus;
 import dev.quorate.raft.RaftMessage.Heartbeat;
@@ -136,7 +138,11 @@ public enum FrameType {
             2 + 4 + PeerMessage.QueryFrame.BYTES_MAX,
             Feature.QUERIES),
     /// [PeerMessage.Pending].
-    PENDING(42, LaneClass.URGENT, Resend.SAFE, 10, Feature.PENDING_WRITES);
+    PENDING(42, LaneClass.URGENT, Resend.SAFE, 10, Feature.PENDING_WRITES),
+    /// [AppliedRequest].
+    APPLIED_REQUEST(43, LaneClass.URGENT, Resend.SAFE, 34, Feature.APPLIED_INDEXES),
+    /// [AppliedReply].
+    APPLIED_REPLY(44, LaneClass.URGENT, Resend.SAFE, 42, Feature.APPLIED_INDEXES);
 
     /// Whether a frame that may or may not have arrived may be sent again.
     public enum Resend {
@@ -265,6 +271,8 @@ public enum FrameType {
             case DataLost _ -> DATA_LOST;
             case Sleep _ -> SLEEP;
             case SleepAgreed _ -> SLEEP_AGREED;
+            case AppliedRequest _ -> APPLIED_REQUEST;
+            case AppliedReply _ -> APPLIED_REPLY;
         };
     }
 

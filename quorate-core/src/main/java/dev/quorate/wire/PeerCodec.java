@@ -341,7 +341,9 @@ public final class PeerCodec {
                     FOLLOWER_STATUS,
                     DATA_LOST,
                     SLEEP,
-                    SLEEP_AGREED ->
+                    SLEEP_AGREED,
+                    APPLIED_REQUEST,
+                    APPLIED_REPLY ->
                     new Raft(
                             new GroupId(in.u63("group")),
                             new ReplicaId(in.positive("sending replica")),
@@ -486,6 +488,8 @@ public final class PeerCodec {
             case DATA_LOST -> RaftCodec.dataLost(in);
             case SLEEP -> RaftCodec.sleep(in);
             case SLEEP_AGREED -> RaftCodec.sleepAgreed(in);
+            case APPLIED_REQUEST -> RaftCodec.appliedRequest(in);
+            case APPLIED_REPLY -> RaftCodec.appliedReply(in);
             case FORWARD_WRITE,
                     FORWARD_READ,
                     FORWARD_SESSION_WRITE,

@@ -6,6 +6,8 @@ import dev.quorate.raft.RaftMessage;
 import dev.quorate.raft.RaftMessage.AppendAccepted;
 import dev.quorate.raft.RaftMessage.AppendRejected;
 import dev.quorate.raft.RaftMessage.AppendRequest;
+import dev.quorate.raft.RaftMessage.AppliedReply;
+import dev.quorate.raft.RaftMessage.AppliedRequest;
 import dev.quorate.raft.RaftMessage.DataLost;
 import dev.quorate.raft.RaftMessage.FollowerStatus;
 import dev.quorate.raft.RaftMessage.Heartbeat;
@@ -50,7 +52,8 @@ final class RaftCodec {
             case SnapshotOffer offer -> 84 + offer.meta().configuration().encodedBytes();
             case ReadIndexRequest _ -> 17;
             case ReadIndexReply _ -> 24;
-            case Removed _, DataLost _, SleepAgreed _ -> 16;
+            case Removed _, DataLost _, SleepAgreed _, AppliedReply _ -> 16;
+            case AppliedRequest _ -> 8;
             case Sleep _ -> 36;
             case FollowerStatus _ -> 18;
         };
@@ -105,6 +108,8 @@ final class RaftCodec {
             case Sleep(_, long lastIndex, long round, long boot, int count) ->
                     target.putLong(lastIndex).putLong(round).putLong(boot).putInt(count);
             case SleepAgreed(_, long lastIndex) -> target.putLong(lastIndex);
+            case AppliedRequest _ -> {}
+            case AppliedReply(_, long appliedIndex) -> target.putLong(appliedIndex);
         }
     }
 
@@ -257,6 +262,14 @@ final class RaftCodec {
         long round = in.i64("round");
         Incarnation epoch = SwimCodec.incarnation(in);
         return new Sleep(term, lastIndex, round, epoch.boot(), epoch.count());
+    }
+
+    static AppliedRequest appliedRequest(FrameReader in) {
+        return new AppliedRequest(in.u63("term"));
+    }
+
+    static AppliedReply appliedReply(FrameReader in) {
+        return new AppliedReply(in.u63("term"), in.u63("applied index"));
     }
 
     static SleepAgreed sleepAgreed(FrameReader in) {

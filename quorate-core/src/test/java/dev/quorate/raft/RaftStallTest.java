@@ -11,6 +11,7 @@ import dev.quorate.raft.RaftMessage.AppendAccepted;
 import dev.quorate.raft.RaftMessage.FollowerStatus;
 import dev.quorate.raft.RaftMessage.HeartbeatReply;
 import dev.quorate.raft.RaftMessage.TimeoutNow;
+import dev.quorate.types.Bytes;
 import org.junit.jupiter.api.Test;
 
 /// Replicas without progress (ADR 74). The scenario `hung-disk` has the usual cases.
@@ -36,6 +37,63 @@ class RaftStallTest {
         leader.receive(N3, new FollowerStatus(1, 0, true, false));
 
         assertThat(leader.timeout().raft.takesProposals()).isTrue();
+    }
+
+    @Test
+    void aLeaderWithAStalledStateMachineCountsItsOwnJournal() {
+        RaftDriver leader = RaftDriver.fresh().elect();
+        leader.step(new RaftInput.Closed())
+                .step(new RaftInput.ProposeTick(Bytes.EMPTY))
+                .persistAll();
+        long last = leader.raft.lastPosition().index();
+
+        assertThat(handsOver(leader, () -> leader.receive(N2, new AppendAccepted(1, last, 1))))
+                .isTrue();
+    }
+
+    @Test
+    void aLeaderWithoutRoomHandsOverToASlowFollowerOnceThatHasAppliedTheLog() {
+        RaftDriver leader = RaftDriver.fresh().elect().step(new RaftInput.Room(true));
+        long last = leader.raft.lastPosition().index();
+        Runnable slow =
+                () ->
+                        leader.receive(N2, new AppendAccepted(1, last, 1))
+                                .receive(N2, new FollowerStatus(1, 0, true, false));
+        assertThat(handsOver(leader, slow)).isFalse();
+
+        leader.receive(N2, new RaftMessage.AppliedReply(1, last));
+
+        assertThat(handsOver(leader, slow)).isTrue();
+    }
+
+    @Test
+    void aHungLeaderCountsASlowFollowerThatWaitsForItsSnapshot() {
+        RaftDriver leader = RaftDriver.fresh().elect().step(STALLED).timeout();
+
+        assertThat(
+                        handsOver(
+                                leader,
+                                () ->
+                                        leader.receive(
+                                                        N2,
+                                                        new AppendAccepted(
+                                                                1,
+                                                                leader.raft.lastPosition().index(),
+                                                                1))
+                                                .receive(
+                                                        N3,
+                                                        new FollowerStatus(1, 1, false, false))))
+                .isTrue();
+    }
+
+    /// Whether a hand-over begins within ten seconds, with these replies to each heartbeat.
+    private static boolean handsOver(RaftDriver leader, Runnable replies) {
+        for (int beat = 0; beat < 100 && leader.raft.takesProposals(); beat++) {
+            replies.run();
+            leader.timeout();
+        }
+        assertThat(leader.raft.isLeader()).isTrue();
+        return !leader.raft.takesProposals();
     }
 
     @Test

@@ -137,6 +137,8 @@ final class Samples {
         all.put("clock-reply", new PeerMessage.ClockReply(12_345, 1_800_000_000_000_000L));
         all.put("sleep", raft(new RaftMessage.Sleep(7, 44, 10, 3, 1)));
         all.put("sleep-agreed", raft(new RaftMessage.SleepAgreed(7, 44)));
+        all.put("applied-request", raft(new RaftMessage.AppliedRequest(7)));
+        all.put("applied-reply", raft(new RaftMessage.AppliedReply(7, 44)));
         all.put(
                 "support",
                 new PeerMessage.Support(

@@ -1,7 +1,6 @@
 package dev.quorate.sim;
 
 import dev.quorate.core.GroupStatus;
-import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -33,7 +32,7 @@ final class HungDiskRun {
 
     Simulation play() {
         simulation.startAll();
-        awaitPreferredLeaders();
+        clients.awaitPreferredLeaders();
         switch (random.nextInt(8)) {
             case 0, 1 -> delayMinority(FAULT);
             case 2 -> delayMinority(Duration.ofMillis(1_200 + random.nextInt(2_000)));
@@ -43,7 +42,7 @@ final class HungDiskRun {
             default -> runLongCommand();
         }
         simulation.heal();
-        awaitPreferredLeaders();
+        clients.awaitPreferredLeaders();
         return simulation.settle();
     }
 
@@ -136,23 +135,5 @@ final class HungDiskRun {
 
     private GroupStatus statusOfZero(NodeId node) {
         return simulation.node(node).status(GroupId.METADATA).orElseThrow();
-    }
-
-    private void awaitPreferredLeaders() {
-        simulation.runUntil(
-                "the preferred leaders",
-                () ->
-                        simulation.newestView().routing().groups().stream()
-                                .allMatch(this::isLedAsPreferred),
-                Duration.ofSeconds(60));
-        simulation.run(Duration.ofMillis(500));
-    }
-
-    private boolean isLedAsPreferred(GroupInfo group) {
-        return simulation.isLed(group.id())
-                && group.members()
-                        .getFirst()
-                        .node()
-                        .equals(simulation.leader(group.id()).orElse(null));
     }
 }

@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.metadata.GroupInfo;
 import dev.quorate.sim.cluster.SimNode;
 import dev.quorate.sim.world.RegisterState;
 import dev.quorate.types.GroupId;
@@ -20,7 +21,7 @@ final class NodeClients {
     private static final Duration INTERVAL = Duration.ofMillis(400);
 
     /// Registers from here on are not used by the other clients.
-    private static final long FIRST_REGISTER = 600;
+    static final long FIRST_REGISTER = 600;
 
     private final Simulation simulation;
     private final SimConfig config;
@@ -121,5 +122,23 @@ final class NodeClients {
                                         .formatted(request, group, node.id(), outcome));
                     }
                 });
+    }
+
+    void awaitPreferredLeaders() {
+        simulation.runUntil(
+                "the preferred leaders",
+                () ->
+                        simulation.newestView().routing().groups().stream()
+                                .allMatch(this::isLedAsPreferred),
+                Duration.ofSeconds(60));
+        simulation.run(Duration.ofMillis(500));
+    }
+
+    private boolean isLedAsPreferred(GroupInfo group) {
+        return simulation.isLed(group.id())
+                && group.members()
+                        .getFirst()
+                        .node()
+                        .equals(simulation.leader(group.id()).orElse(null));
     }
 }

@@ -347,6 +347,18 @@ public enum Scenario {
             new FormationRun(simulation.node(new NodeId(1)).world(), draw.random).play();
             return simulation;
         }
+    },
+
+    /// Lasting faults on a leader and on its followers: a group serves if some leader lets it.
+    FAULT_PAIRS {
+        @Override
+        Simulation play(Draw draw) {
+            int nodes = draw.random.pick(List.of(2, 3, 3, 3, 3, 5));
+            SimConfig config =
+                    SimConfig.ordinary(nodes, 1 + draw.random.nextInt(2)).withReplicas(nodes);
+            SimConfig reduced = draw.shape(config, Faults.NONE, 1).config();
+            return new FaultPairsRun(simulation(draw, reduced), reduced, draw.random).play();
+        }
     };
 
     /// Source of a run's random choices, and its trace.

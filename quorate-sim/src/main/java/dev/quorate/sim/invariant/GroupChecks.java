@@ -288,6 +288,8 @@ public final class GroupChecks {
                     RaftMessage.FollowerStatus _,
                     RaftMessage.Sleep _,
                     RaftMessage.SleepAgreed _,
+                    RaftMessage.AppliedRequest _,
+                    RaftMessage.AppliedReply _,
                     RaftMessage.AppendRejected _ -> {}
             case RaftMessage.DataLost(long _, long matchIndex) ->
                     require(

@@ -10,6 +10,10 @@ groups:
         expr: max by (job, kind, severity) (quorate_problems{kind=~"quorum-lost|no-leader|vshards-unserved"}) > 0
         for: 1m
         annotations: {summary: "Clients cannot use some vShards: run quorate health"}
+      - alert: QuorateIdentityConflict
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"directory-copied|directory-emptied|second-cluster|cluster-id-missing"}) > 0
+        for: 1m
+        annotations: {summary: "A copied or emptied directory can split the cluster: run quorate health"}
       - alert: QuorateReplicasMissing
         expr: max by (job, kind, severity) (quorate_problems{kind=~"replicas-missing|replica-stopped|replica-behind"}) > 0
         for: 5m

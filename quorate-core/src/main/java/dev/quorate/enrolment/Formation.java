@@ -10,13 +10,16 @@ import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Takes a node from an empty directory into a cluster: it asks all founders in rounds, until one
-/// admits it or it founds the cluster itself (rules F1, F2 and F5 of ADR 83).
+/// admits it or it founds the cluster itself (rules F1, F2 and F5 of ADR 83, and F6 of ADR 95).
 ///
 /// A state machine for one key and one process. The caller passes on inquiries and replies, and
 /// calls [#step] after each and at the time that [Sleep] names. Not thread-safe.
@@ -24,6 +27,11 @@ public final class Formation {
     /// Longest time for which a round waits for replies.
     public static final long ROUND_NANOS = 6_000_000_000L;
 
+    /// Time after its start in which the first founder founds nothing. Members of an existing
+    /// cluster need it to miss their founder, and to send a [MemberNotice].
+    public static final long OBJECTION_NANOS = 5_000_000_000L;
+
+    private static final int WITNESSES_MAX = 8;
     private static final long PAUSE_NANOS = 500_000_000;
     private static final int REPLICATION_FACTOR = 3;
 
@@ -33,7 +41,7 @@ public final class Formation {
     /// Make the key durable, then call [#keySaved].
     public record SaveKey() implements Step {}
 
-    /// Send the inquiry to these founders, and pass each result to [#replied].
+    /// Send the inquiry to these nodes, and pass each result to [#replied].
     public record Inquire(long round, List<String> founders) implements Step {}
 
     /// Do nothing before this time, unless there is an input.
@@ -82,6 +90,12 @@ public final class Formation {
     /// Why each founder keeps this node waiting, by its latest result.
     private final Map<String, String> obstacles = new LinkedHashMap<>();
 
+    /// Unlisted members of an existing cluster. They are asked like founders, and forbid a founding
+    /// until they are empty themselves.
+    private final Set<String> witnesses = new LinkedHashSet<>();
+
+    private final long startedNanos;
+    private List<String> asked = List.of();
     private boolean isSaving;
     private boolean isKeySaved;
     private long round;
@@ -97,6 +111,7 @@ public final class Formation {
     /// @param own this node's inquiry
     public Formation(Inquiry own, long nowNanos) {
         this.own = own;
+        startedNanos = nowNanos;
         dueNanos = nowNanos;
         own.founders().forEach(founder -> obstacles.put(founder, "no reply yet"));
     }
@@ -108,7 +123,7 @@ public final class Formation {
             isSaving = true;
             return isFirstCall ? new SaveKey() : new Sleep(nowNanos + PAUSE_NANOS);
         }
-        boolean isComplete = replies.size() == own.founders().size();
+        boolean isComplete = replies.size() == asked.size();
         if (last == null && isRoundOpen && (isComplete || nowNanos - dueNanos >= 0)) {
             endRound(nowNanos);
         }
@@ -122,7 +137,8 @@ public final class Formation {
         isRoundOpen = true;
         isCancelled = false;
         dueNanos = nowNanos + ROUND_NANOS;
-        return new Inquire(++round, own.founders());
+        asked = Stream.concat(own.founders().stream(), witnesses.stream()).toList();
+        return new Inquire(++round, asked);
     }
 
     /// Records that the key is durable.
@@ -140,6 +156,26 @@ public final class Formation {
         return new InquiryReply.Empty(own);
     }
 
+    /// Takes the notice of a member that misses this founder.
+    public void noticed(MemberNotice member) {
+        boolean isRelevant =
+                own.isFromFirstFounder()
+                        && member.copyOf().isEmpty()
+                        && !own.founders().contains(member.name())
+                        && (own.cluster() == null || own.cluster().equals(member.cluster()));
+        if (isRelevant) {
+            witnesses.add(member.name());
+            if (witnesses.size() > WITNESSES_MAX) {
+                dismiss(witnesses.iterator().next());
+            }
+        }
+    }
+
+    private void dismiss(String witness) {
+        witnesses.remove(witness);
+        obstacles.remove(witness);
+    }
+
     /// Takes the result of an inquiry; that of an earlier round is ignored.
     public void replied(long ofRound, String founder, InquiryReply reply) {
         if (ofRound != round || !isRoundOpen || last != null) {
@@ -151,6 +187,8 @@ public final class Formation {
             last = new Enter(admitted);
         } else if (reply instanceof InquiryReply.KeySpent) {
             last = new DiscardKey();
+        } else if (reply instanceof InquiryReply.Empty && !own.founders().contains(founder)) {
+            dismiss(founder);
         }
     }
 
@@ -161,6 +199,11 @@ public final class Formation {
                         .filter(one -> !one.getValue().isEmpty())
                         .map(one -> one.getKey() + " (" + one.getValue() + ")")
                         .collect(Collectors.joining(", "));
+        if (!witnesses.isEmpty()) {
+            return "waiting to rejoin the existing cluster of %s with an empty directory: %s. If that cluster is gone, restart this node"
+                    .formatted(
+                            String.join(", ", witnesses), named.isEmpty() ? "no reply yet" : named);
+        }
         return "waiting for "
                 + (named.isEmpty() ? own.founders().getFirst() + " to found the cluster" : named);
     }
@@ -182,6 +225,7 @@ public final class Formation {
             }
         }
         boolean mayFound = own.isFromFirstFounder() && empty.size() == own.founders().size();
+        mayFound &= witnesses.isEmpty() && nowNanos - startedNanos >= OBJECTION_NANOS;
         List<Bytes> keys = mayFound ? empty.stream().map(Inquiry::key).toList() : List.of();
         if (2 * denials > own.founders().size()) {
             last = new Abort("most founders refuse this node, which was " + waitingFor());

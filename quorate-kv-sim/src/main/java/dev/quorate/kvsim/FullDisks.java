@@ -365,6 +365,7 @@ final class FullDisks extends PlainPortStore {
                         List.of(),
                         HostFacts.NONE,
                         List.of(),
+                        List.of(),
                         List.of());
         if (ProblemRules.of(view(), List.of(report), Instant.EPOCH).stream()
                 .noneMatch(problem -> problem.kind() == Problem.Kind.DISK_FULL)) {

@@ -227,6 +227,7 @@ final class ProblemChecks {
                         .toList(),
                 List.of(),
                 List.of(),
-                /* relays= */ List.of());
+                /* relays= */ List.of(),
+                /* conflicts= */ List.of());
     }
 }

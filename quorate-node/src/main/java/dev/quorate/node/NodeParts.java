@@ -21,6 +21,8 @@ import dev.quorate.node.directory.LeftMark;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.NodeDirectory.Begun;
 import dev.quorate.node.directory.StartRefused;
+import dev.quorate.node.formation.CopyGuard;
+import dev.quorate.node.formation.IdentityWatch;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.liveness.LinkDatagrams;
 import dev.quorate.node.liveness.LivenessLane;
@@ -114,6 +116,8 @@ final class NodeParts {
     private final QueryHost queries;
     private final Membership membership;
     private final PeerBook peers;
+    private final CopyGuard copyGuard;
+    private final IdentityWatch identityWatch;
     private final ServiceUpgrade serviceUpgrade;
     private final ServiceBudget serviceBudget;
     private final @Nullable ClusterSecurity security;
@@ -140,6 +144,8 @@ final class NodeParts {
         view = new ViewTracker(catalog.cluster(), catalog.self());
         port = new MetadataPort(view, boundary);
         appliers = new Appliers(port, System::nanoTime);
+        copyGuard = start.copyGuard();
+        identityWatch = start.identityWatch(port);
         NodeRegistration registration = start.registration(catalog, port);
         NodeCore core = start.core(begun);
         core.commandVersions(command -> versionOf(factory, command));
@@ -184,9 +190,7 @@ final class NodeParts {
         queries = startQueries(start, factory);
         membership = new Membership(port, view::view);
         security = start.security(catalog, peers, port, this::isHeard);
-        if (security != null) {
-            register("identity", security::close, "reactor", "links", "peers");
-        }
+        watchIdentity(security);
         serviceUpgrade = startServiceUpgrade(factory);
         registration.start(serviceUpgrade::isAnnounced);
         register("registration", registration::close, registration::trouble, "reactor");
@@ -208,6 +212,26 @@ final class NodeParts {
                                     ? unchecked
                                     : new IllegalStateException(failure);
                         });
+    }
+
+    private void watchIdentity(@Nullable ClusterSecurity linked) {
+        if (linked != null) {
+            register(
+                    "identity",
+                    () -> {
+                        identityWatch.close();
+                        linked.close();
+                    },
+                    "reactor",
+                    "links",
+                    "peers");
+            linked.reportTo(identityWatch::noticed, identityWatch::inquired);
+            // the link to a killed founder stays up for longer than its successor waits
+            identityWatch.start(peer ->
+                    view.view().node(peer) instanceof ClusterView.Node seen
+                            && seen.linkUp()
+                            && seen.reach() == ClusterView.Reach.ALIVE);
+        }
     }
 
     private void keepReserve(NodeStart start, NodeCore core, ReserveUser user) {
@@ -282,12 +306,13 @@ final class NodeParts {
     }
 
     private Links startLinks(NodeStart start, PeerBook peers, SnapshotTransfer transfer) {
+        adapter.guardIdentity(copyGuard, identityWatch);
         Links opened = start.links(catalog, peers, adapter);
         adapter.sendRefusalsOn(opened);
         if (transfer instanceof BulkTransfer bulk) {
             bulk.attach(opened.bulk());
         }
-        register("links", opened::close, "peers");
+        register("links", opened::close, copyGuard::trouble, "peers");
         start.announceAddress(catalog, adapter, peers);
         return opened;
     }
@@ -600,7 +625,7 @@ final class NodeParts {
                 switch (journal.room()) {
                     case NONE -> "the journal's disk is full; writes wait for disk space";
                     case LITTLE -> "the journal is short of space; writes are refused";
-                    case ENOUGH -> view.trouble();
+                    case ENOUGH -> copyGuard.isWaiting() ? copyGuard.trouble() : view.trouble();
                 };
         if (trouble.isEmpty() && started) {
             trouble = reporter.replicaTrouble();
@@ -619,6 +644,10 @@ final class NodeParts {
     /// Why no group can give vShards away; empty if they may.
     String whyNotMovable() {
         return machines.whyNotMovable();
+    }
+
+    IdentityWatch identityWatch() {
+        return identityWatch;
     }
 
     LoadMeter loadMeter() {

@@ -1,6 +1,5 @@
 package dev.quorate.node;
 
-import dev.quorate.core.GroupStatus;
 import dev.quorate.metadata.CaCertificate;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.health.HealthReport;
@@ -23,14 +22,11 @@ final class NodeSampler implements Supplier<NodeSample> {
     private static final Duration RENEWAL_LATEST = Duration.ofDays(3);
 
     private final Quorate node;
-    private final Supplier<List<RelayStats>> relays;
-    private final Supplier<List<GroupStatus>> replicas;
+    private final NodeParts parts;
 
-    NodeSampler(
-            Quorate node, Supplier<List<GroupStatus>> replicas, Supplier<List<RelayStats>> relays) {
-        this.relays = relays;
+    NodeSampler(Quorate node, NodeParts parts) {
         this.node = node;
-        this.replicas = replicas;
+        this.parts = parts;
     }
 
     @Override
@@ -45,15 +41,16 @@ final class NodeSampler implements Supplier<NodeSample> {
                         .filter(NodeSampler::isUnreachable)
                         .map(ClusterView.Node::id)
                         .toList(),
-                replicas.get().stream().map(HealthReport.Replica::of).toList(),
+                parts.replicas().stream().map(HealthReport.Replica::of).toList(),
                 node.transactionStatus().groups(),
                 certificates(metadata),
-                relays());
+                relays(),
+                parts.identityWatch().conflicts());
     }
 
     private List<HealthReport.RelayedPeer> relays() {
         List<HealthReport.RelayedPeer> all = new ArrayList<>();
-        for (RelayStats link : relays.get()) {
+        for (RelayStats link : parts.links().relays()) {
             RelayStats.Detour detour = link.detour();
             if (detour != null) {
                 all.add(

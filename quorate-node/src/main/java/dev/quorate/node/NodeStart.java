@@ -19,6 +19,8 @@ import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartDecision;
 import dev.quorate.node.directory.StartRefused;
+import dev.quorate.node.formation.CopyGuard;
+import dev.quorate.node.formation.IdentityWatch;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.memory.ServiceMeter;
 import dev.quorate.node.peer.DisabledLinks;
@@ -69,6 +71,7 @@ final class NodeStart {
     private final @Nullable LiveIdentity identity;
     private final @Nullable IssuerStore issuers;
     private final Network network;
+    private final CopyGuard copyGuard;
     private Lineage lineage = Lineage.UNKNOWN;
 
     /// Reads the directory and decides how to start; writes nothing.
@@ -94,6 +97,15 @@ final class NodeStart {
         identity = issuers == null ? null : identity(config);
         directory.requireKey(
                 decision, identity == null ? Bytes.EMPTY : identity.now().spkiSha256());
+        copyGuard = new CopyGuard(config, decision);
+    }
+
+    CopyGuard copyGuard() {
+        return copyGuard;
+    }
+
+    IdentityWatch identityWatch(MetadataPort port) {
+        return new IdentityWatch(config, decision.cluster(), port::view);
     }
 
     Network network() {
@@ -121,6 +133,7 @@ final class NodeStart {
         JournalPosition end = journal.end();
         NodeDirectory.Begun begun = directory.begin(decision, journal);
         lineage = directory.beginLife(begun.catalog(), end);
+        copyGuard.begin();
         return begun;
     }
 

@@ -130,7 +130,7 @@ public final class Quorate implements Cluster, AutoCloseable {
         health =
                 new HealthMonitor(
                         this,
-                        new NodeSampler(this, parts::replicas, () -> parts.links().relays()),
+                        new NodeSampler(this, parts),
                         parts.loadMeter().refused(),
                         parts.boundary()::failures);
         health.start();

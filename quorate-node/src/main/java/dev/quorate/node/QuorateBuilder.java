@@ -102,7 +102,7 @@ public final class QuorateBuilder {
         return PendingNode.begin(config, machines, procedures);
     }
 
-    private QuorateConfig load() {
+    QuorateConfig load() {
         return QuorateConfig.load(directory, System.getenv(), settings);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.node.directory.StartRefused;
+import dev.quorate.node.health.Problem;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The whole directory of a node is copied while it runs, the cluster goes on, and the copy is
 /// started: in place of the node, or beside it (rules R7, R25).
 @Tag("full")
+@Tag("always")
 class PutBackDirectoryTest {
     private static final GroupId GROUP = new GroupId(1);
 
@@ -85,6 +87,32 @@ class PutBackDirectoryTest {
         assertThat(trio.node(victim).lifecycle()).isInstanceOf(Lifecycle.Ready.class);
     }
 
+    @Test
+    void aCopyWithANewAddressVotesOnlyOnceAllPeersHaveAcceptedIt() throws Exception {
+        int third = 6 - victim - other;
+        trio.stop(victim);
+        trio.stop(third);
+        delete(copy);
+        copy(home, copy);
+
+        try (Quorate moved = trio.beginCopy(victim, copy)) {
+            // with its votes, the two nodes would be a majority
+            Trio.patiently()
+                    .until(() ->
+                            moved.status().counts().dropped() > 50
+                                    || moved.lifecycle() instanceof Lifecycle.Ready);
+            assertThat(moved.status().groups()).allMatch(group -> group.leader() == null);
+            assertThat(moved.status().toString()).contains("links.moved-from");
+
+            trio.start(third);
+            Trio.patiently().until(moved::lifecycle, Lifecycle.Ready.class::isInstance);
+
+            trio.begin(victim);
+            QuorateBuilderTest.awaitProblem(trio.node(other), Problem.Kind.DIRECTORY_COPIED);
+            QuorateBuilderTest.awaitProblem(trio.node(victim), Problem.Kind.DIRECTORY_COPIED);
+        }
+    }
+
     /// What a node says when it has been told to go.
     private static String awaitRemoved(Quorate node) {
         Lifecycle end =
@@ -113,7 +141,7 @@ class PutBackDirectoryTest {
         return true;
     }
 
-    private static void copy(Path from, Path to) throws IOException {
+    static void copy(Path from, Path to) throws IOException {
         for (Path file : walk(from)) {
             Files.copy(file, to.resolve(from.relativize(file)));
         }

@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.StartRefused;
+import dev.quorate.node.health.Problem;
 import dev.quorate.node.identity.SecurityRefused;
+import dev.quorate.service.Services;
 import dev.quorate.transport.ClusterSecret;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
@@ -142,6 +144,80 @@ class QuorateBuilderTest {
                 .hasMessageContaining("belongs to cluster " + id);
         assertThat(begin(builders.get(1).setting("cluster.id", id)).await(LIMIT).view().self())
                 .isEqualTo(new NodeId(2));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("always")
+    void emptiedSoleFounderRejoinsTheNodesThatItHadAdmitted() throws IOException {
+        Quorate first = begin(node(0, 1)).await(LIMIT);
+        Quorate second = begin(node(1, 1).setting("cluster.replace-after", "5s")).await(LIMIT);
+        var _ = begin(node(2, 1));
+        await().atMost(LIMIT)
+                .until(() ->
+                        first.health().safeToStop().isSafe()
+                                && Files.exists(home(1).resolve("tls/issuers")));
+        awaitProblem(second, Problem.Kind.CLUSTER_ID_MISSING);
+        first.close();
+        Files.move(home(0), directory.resolve("lost"));
+
+        PendingNode emptied = begin(node(0, 1));
+
+        awaitProblem(second, Problem.Kind.DIRECTORY_EMPTIED);
+        assertThat(emptied.await(LIMIT).view().cluster()).isEqualTo(second.view().cluster());
+        assertThat(problems(second)).doesNotContain(Problem.Kind.DIRECTORY_EMPTIED);
+    }
+
+    @Test
+    @Tag("full")
+    void secondClusterThatNoMemberCouldPreventIsReportedOnBothSides() throws IOException {
+        try (Quorate _ = node(0, 1).start()) {
+            node(1, 1).start().close();
+        }
+        Files.move(home(0), directory.resolve("lost"));
+        Quorate second = begin(node(0, 1)).await(LIMIT);
+
+        try (Quorate member = Quorate.start(node(1, 1).load(), Services.of())) {
+            awaitProblem(second, Problem.Kind.SECOND_CLUSTER);
+            awaitProblem(member, Problem.Kind.SECOND_CLUSTER);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void copyUnderAnotherNameStartsOnlyAsAnExplicitMove() throws IOException {
+        Quorate first = begin(node(0, 1)).await(LIMIT);
+        node(1, 1).start().close();
+        PutBackDirectoryTest.copy(home(1), home(2));
+
+        assertThatThrownBy(node(2, 1)::start)
+                .isInstanceOf(StartRefused.class)
+                .hasMessageContaining("links.moved-from = \"" + names.get(1));
+        awaitProblem(first, Problem.Kind.DIRECTORY_COPIED);
+
+        try (Quorate moved =
+                begin(node(2, 1).setting("links.moved-from", names.get(1))).await(LIMIT)) {
+            assertThat(moved.view().self()).isEqualTo(new NodeId(2));
+            await().atMost(LIMIT)
+                    .until(() -> !problems(first).contains(Problem.Kind.DIRECTORY_COPIED));
+        }
+        assertThat(
+                        begin(node(2, 1).setting("links.listen", names.get(3)))
+                                .await(LIMIT)
+                                .view()
+                                .self())
+                .as("the same directory with a new address")
+                .isEqualTo(new NodeId(2));
+    }
+
+    static void awaitProblem(Quorate node, Problem.Kind kind) {
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(problems(node)).contains(kind));
+    }
+
+    private static List<Problem.Kind> problems(Quorate node) {
+        return node.health().problems(Duration.ZERO).problems().stream()
+                .map(Problem::kind)
+                .toList();
     }
 
     @Test

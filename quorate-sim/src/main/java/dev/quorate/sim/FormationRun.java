@@ -4,6 +4,8 @@ import dev.quorate.enrolment.AdmissionPolicy;
 import dev.quorate.enrolment.Formation;
 import dev.quorate.enrolment.Inquiry;
 import dev.quorate.enrolment.InquiryReply;
+import dev.quorate.enrolment.MemberNotice;
+import dev.quorate.enrolment.Renaming;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.Majorities;
 import dev.quorate.metadata.MetadataView;
@@ -26,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Founders and later nodes with one configuration start in any order, under crashes, lost volumes,
@@ -37,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Rule F1: otherwise the cluster would wait for a voter that cannot enrol. Rule F2: otherwise two
 /// clusters could be founded. Rule F4: otherwise a second process would evict a live member. Rule
-/// F5: otherwise a start would hang without showing a cause.
+/// F5: otherwise a start would hang without showing a cause. Rule F6: otherwise an emptied founder
+/// would found again beside the later nodes. Rule F7: otherwise a cloned volume would vote.
 final class FormationRun {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;
@@ -57,11 +61,20 @@ final class FormationRun {
     private final Set<String> everUp = new HashSet<>();
     private final double slowShare;
     private final double crashShare;
+    private final FoundingRaces races = new FoundingRaces(this);
+
+    /// The grants of nodes that are not listed as founders.
+    private final Set<InquiryReply> ofWitnesses = new HashSet<>();
+
+    /// The last time at which a message was slow, or the network has changed.
+    private long disturbedNanos;
+
     private @Nullable FormingMachine twin;
     private int wipesLeft;
     private long lastKey;
     private long clusters;
     private boolean isCalm;
+    private boolean isRevived;
 
     private record ClusterMember(ClusterId cluster, NodeId node) {}
 
@@ -104,8 +117,13 @@ final class FormationRun {
     void play() {
         for (FormingMachine machine : machines) {
             machine.isResolvable = random.chance(0.8);
-            after(random.nextLong(4 * SECOND), () -> machine.isResolvable = true);
+            after(random.nextLong(4 * SECOND), () -> resolve(machine));
             after(random.nextLong(random.pick(List.of(MILLI, 3 * SECOND))), () -> start(machine));
+        }
+        if (list.size() > 1 && random.chance(0.15)) {
+            races.play(machines.subList(0, list.size()));
+        } else if (random.chance(0.7)) {
+            runFor(Formation.OBJECTION_NANOS);
         }
         for (int faults = random.nextInt(14); faults > 0; faults--) {
             runFor(random.nextLong(random.pick(List.of(SECOND, 5 * SECOND))));
@@ -115,7 +133,7 @@ final class FormationRun {
         heal();
         long untilNanos = now() + CALM_NANOS_MAX;
         // replies from before the end of the faults may still arrive
-        runFor(Formation.ROUND_NANOS);
+        runFor(3 * Formation.ROUND_NANOS);
         while (!isWhole() && !needsOperator()) {
             if (now() > untilNanos) {
                 throw world.stuck("the nodes did not form one whole cluster: " + describe());
@@ -125,15 +143,37 @@ final class FormationRun {
         }
     }
 
+    private void resolve(FormingMachine machine) {
+        machine.isResolvable = true;
+        disturb(0);
+    }
+
+    private void disturb(long forNanos) {
+        disturbedNanos = Math.max(disturbedNanos, now() + forNanos);
+    }
+
+    /// Starts a copy of a member's volume under a new name.
+    private void rename(FormingMachine machine) {
+        Renaming copy = new Renaming(machine.name, "clone:7400", Renaming.Origin.OTHER);
+        if (machine.seat != null && copy.verdict(machine.founders, "") != Renaming.Verdict.REFUSE) {
+            take(machine.seat);
+        }
+    }
+
     private void fault(FormingMachine machine) {
-        switch (random.nextInt(7)) {
+        switch (random.nextInt(8)) {
+            case 7 -> rename(machine);
             case 0, 1 -> interrupt(machine, "crashes");
             case 2, 3 -> wipe(machine);
             case 4 -> {
                 machines.forEach(one -> one.side = random.nextInt(2));
                 event(machine, "partition");
+                disturb(0);
             }
-            case 5 -> machines.forEach(one -> one.side = 0);
+            case 5 -> {
+                machines.forEach(one -> one.side = 0);
+                disturb(0);
+            }
             default -> {
                 ReducedCluster cluster = cluster();
                 if (cluster != null && random.chance(0.3)) {
@@ -182,6 +222,7 @@ final class FormationRun {
 
     private void heal() {
         isCalm = true;
+        disturb(0);
         if (twin != null) {
             twin.crash();
             machines.remove(twin);
@@ -208,25 +249,30 @@ final class FormationRun {
                 && (isRemoved(seat) || (cluster != null && !seat.cluster().equals(cluster)));
     }
 
-    private void reinstall(FormingMachine machine) {
+    void reinstall(FormingMachine machine) {
         event(machine, "is emptied by the operator");
+        everUp.add(machine.name);
         machine.wipe();
         machine.start();
     }
 
     void send(FormingMachine from, String name, Inquiry inquiry, Consumer<InquiryReply> receiver) {
-        FormingMachine to = machines.get(list.indexOf(name));
-        after(
-                delay(),
+        FormingMachine to = named(name);
+        races.deliverInquiry(
+                from,
+                to,
                 () -> {
                     if (from.side != to.side) {
                         return;
                     }
-                    boolean arrives = to.isUp && to.isResolvable;
+                    boolean arrives = to.isUp && to.isResolvable && !races.isMute(from);
                     InquiryReply reply =
                             arrives ? to.reply(inquiry) : new InquiryReply.NotYet("unreachable");
                     requireSaved(to, reply);
-                    after(delay(), () -> receiver.accept(reply));
+                    if (to.number > list.size() && reply instanceof InquiryReply.Admitted) {
+                        ofWitnesses.add(reply);
+                    }
+                    races.deliverReply(reply, () -> receiver.accept(reply));
                     if (arrives && !(reply instanceof InquiryReply.NotYet)) {
                         event(
                                 to,
@@ -239,9 +285,39 @@ final class FormationRun {
                 });
     }
 
+    void send(FormingMachine from, String name, MemberNotice notice) {
+        FormingMachine to = named(name);
+        after(
+                messageDelay(),
+                () -> {
+                    if (from.side == to.side && to.isUp && to.isResolvable) {
+                        to.noticed(notice);
+                    }
+                });
+    }
+
+    private FormingMachine named(String name) {
+        return machines.stream().filter(one -> one.name.equals(name)).findFirst().orElseThrow();
+    }
+
+    /// Whether a member has been able to reach the founder ever since that has started.
+    private boolean couldObject(FormingMachine member, FormingMachine first) {
+        return member.seat != null
+                && !isRemoved(member.seat)
+                && member.isUp
+                && !member.equals(twin)
+                && (twin == null || !twin.name.equals(first.name))
+                && member.side == first.side
+                && member.founders.equals(first.founders)
+                && Math.max(disturbedNanos, member.startedNanos) <= first.startedNanos;
+    }
+
     Seat found(FormingMachine first, Formation.FoundCluster founding) {
         event(first, "founds");
-        require(cluster() == null, "a second cluster was founded");
+        require(ofFounders().isEmpty(), "a second cluster was founded");
+        require(
+                machines.stream().noneMatch(one -> couldObject(one, first)),
+                "a second cluster was founded within reach of a member");
         require(first.expected == null, "a node with cluster.id has founded a cluster");
         List<Bytes> keys = founding.founders().stream().map(Inquiry::key).toList();
         require(keys.contains(first.savedKey), "the founder's own key is not pinned");
@@ -263,9 +339,12 @@ final class FormationRun {
     Seat enter(FormingMachine machine, InquiryReply.Admitted admission) {
         Seat seat = grants.get(Integer.parseInt(admission.grant().toUtf8()));
         event(machine, "enters " + seat.cluster().id + " as " + seat.node());
-        ReducedCluster other = cluster();
+        // a witness may be left from a cluster that was out of reach at a later founding
+        isRevived |= ofWitnesses.contains(admission) && seat.cluster().id.low() < clusters;
         require(
-                machine.number > list.size() || other == null || other.equals(seat.cluster()),
+                machine.number > list.size()
+                        || isRevived
+                        || ofFounders().stream().allMatch(seat.cluster()::equals),
                 "two founders belong to different clusters");
         require(
                 machine.expected == null || machine.expected.equals(admission.cluster()),
@@ -381,14 +460,22 @@ final class FormationRun {
         }
     }
 
-    /// The cluster of which a listed founder has a membership; null if all are empty.
+    /// The cluster of which a listed founder has a membership, or else a later node; null if all
+    /// are empty.
     private @Nullable ReducedCluster cluster() {
-        for (FormingMachine founder : machines.subList(0, list.size())) {
-            if (founder.seat != null) {
-                return founder.seat.cluster();
+        for (FormingMachine machine : machines) {
+            if (machine.seat != null) {
+                return machine.seat.cluster();
             }
         }
         return null;
+    }
+
+    private List<ReducedCluster> ofFounders() {
+        return machines.subList(0, list.size()).stream()
+                .flatMap(founder -> Stream.ofNullable(founder.seat))
+                .map(Seat::cluster)
+                .toList();
     }
 
     private String describe() {
@@ -442,6 +529,11 @@ final class FormationRun {
         if (cluster == null) {
             return false;
         }
+        if (ofFounders().isEmpty()) {
+            // only the first founder asks the later nodes
+            return members(cluster, FormationRun::hasAuthority).isEmpty()
+                    || lacksMajority(cluster, members(cluster, _ -> true));
+        }
         boolean hasTicket = false;
         boolean hasAuthority = false;
         boolean awaitsTicket = false;
@@ -485,9 +577,21 @@ final class FormationRun {
         return Bytes.wrap(ByteBuffer.allocate(NodeInfo.PIN_LENGTH).putLong(++lastKey).array());
     }
 
-    /// The time of a message or of a write.
+    /// The time of a write.
     long delay() {
         return 1 + random.nextLong(!isCalm && random.chance(slowShare) ? 3 * SECOND : 20 * MILLI);
+    }
+
+    /// The time of a message, which may exceed a round.
+    long messageDelay() {
+        long nanos =
+                !isCalm && random.chance(slowShare / 10)
+                        ? random.nextLong(3 * Formation.ROUND_NANOS)
+                        : delay();
+        if (nanos > 20 * MILLI) {
+            disturb(nanos);
+        }
+        return nanos;
     }
 
     long now() {
@@ -508,7 +612,7 @@ final class FormationRun {
         world.event(machine.number, what);
     }
 
-    private void runFor(long nanos) {
+    void runFor(long nanos) {
         long endNanos = now() + nanos;
         boolean hasRun = true;
         while (hasRun) {

@@ -4,8 +4,10 @@ import dev.quorate.enrolment.AdmissionPolicy;
 import dev.quorate.enrolment.CertificatePolicy;
 import dev.quorate.enrolment.Claim;
 import dev.quorate.enrolment.Formation;
+import dev.quorate.enrolment.IdentityConflicts;
 import dev.quorate.enrolment.Inquiry;
 import dev.quorate.enrolment.InquiryReply;
+import dev.quorate.enrolment.MemberNotice;
 import dev.quorate.enrolment.MemberSilence;
 import dev.quorate.metadata.CaCertificate;
 import dev.quorate.metadata.MetadataView;
@@ -18,6 +20,7 @@ import dev.quorate.types.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +50,7 @@ final class FormingMachine {
     private int boot;
     private @Nullable Formation formation;
     private @Nullable AdmissionPolicy policy;
+    private @Nullable IdentityConflicts conflicts;
     private MetadataView view = MetadataView.EMPTY;
     private long wakeNanos;
     private boolean isEnding;
@@ -74,6 +78,8 @@ final class FormingMachine {
             List<Bytes> keys = held.hasTicket() ? held.cluster().founderKeys : List.of();
             policy = new AdmissionPolicy(held.cluster().id, held.node(), keys, REPLACE_AFTER_NANOS);
             later(run.random.nextLong(MemberSilence.PERIOD_NANOS), this::tick);
+            conflicts = new IdentityConflicts(held.cluster().id);
+            later(MemberNotice.PERIOD_NANOS, () -> sendNotices(1));
         }
     }
 
@@ -83,6 +89,7 @@ final class FormingMachine {
         isEnding = false;
         formation = null;
         policy = null;
+        conflicts = null;
         view = MetadataView.EMPTY;
     }
 
@@ -210,6 +217,36 @@ final class FormingMachine {
             case AdmissionPolicy.NameInUse(String sentence) -> new InquiryReply.NotYet(sentence);
             case AdmissionPolicy.Decline(InquiryReply reply) -> reply;
         };
+    }
+
+    private MemberNotice notice() {
+        return new MemberNotice(Objects.requireNonNull(seat).cluster().id, name, "");
+    }
+
+    private void sendNotices(long period) {
+        later(MemberNotice.PERIOD_NANOS, () -> sendNotices(period + 1));
+        Set<NodeId> heard = run.heardBy(this);
+        // a node that was removed has stopped
+        if (!heard.isEmpty()) {
+            notice().recipients(founders, view, heard::contains, period)
+                    .forEach(founder -> run.send(this, founder, notice()));
+        }
+    }
+
+    /// Takes a notice, and checks that a member reports exactly those of another cluster.
+    void noticed(MemberNotice other) {
+        if (formation != null) {
+            formation.noticed(other);
+        } else if (conflicts != null) {
+            int before = conflicts.current(view, run.now()).size();
+            conflicts.noticed(other, run.now());
+            var after = conflicts.current(view, run.now());
+            run.require(
+                    other.cluster().equals(notice().cluster())
+                            ? after.size() == before
+                            : after.stream().anyMatch(one -> one.subject().equals(other.name())),
+                    name + " is wrong about a second cluster on " + other.name());
+        }
     }
 
     private void tick() {

@@ -124,6 +124,10 @@ public interface Links extends AutoCloseable {
         /// and must not continue. The peer's identity has been verified.
         default void turnedAway(NodeId by, String why) {}
 
+        /// A link was refused because `copy`, which is this node or a verified peer, does not run
+        /// in its latest directory. Called at each attempt.
+        default void copyRefused(NodeId copy, String why) {}
+
         /// This node refused a connection, or a peer refused one of this node; for the log and for
         /// status. Repetitions are suppressed and counted.
         ///

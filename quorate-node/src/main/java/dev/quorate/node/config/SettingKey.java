@@ -57,6 +57,12 @@ public enum SettingKey {
             "",
             "address that peers connect to, if it differs from links.listen: in containers and"
                     + " behind NAT"),
+    LINKS_MOVED_FROM(
+            "links.moved-from",
+            SettingType.NAME,
+            "",
+            "former address of a node whose directory was taken to another machine, or any:"
+                    + " confirms that no other copy of the directory will run"),
     LINKS_SEEDS(
             "links.seeds",
             SettingType.ADDRESSES,

@@ -11,6 +11,7 @@ import dev.quorate.node.directory.FoundingTicket;
 import dev.quorate.node.directory.JoinMark;
 import dev.quorate.node.directory.KnownPeer;
 import dev.quorate.node.directory.NodeDirectory;
+import dev.quorate.node.directory.OriginMark;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.transport.ClusterCa;
 import dev.quorate.transport.EnrolmentReply;
@@ -63,6 +64,7 @@ final class FirstFiles {
             }
             directory.create();
             directory.beginForming();
+            OriginMark.save(directory.root());
         }
         directory.deleteUnfinishedAdmission();
         return NodeIdentity.hasKey(directory.root())

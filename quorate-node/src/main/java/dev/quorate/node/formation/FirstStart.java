@@ -5,6 +5,7 @@ import dev.quorate.enrolment.Claim;
 import dev.quorate.enrolment.Formation;
 import dev.quorate.enrolment.Inquiry;
 import dev.quorate.enrolment.InquiryReply;
+import dev.quorate.enrolment.MemberNotice;
 import dev.quorate.node.address.Addresses;
 import dev.quorate.node.config.FormationSettings;
 import dev.quorate.node.config.QuorateConfig;
@@ -45,7 +46,7 @@ public final class FirstStart {
 
     private final QuorateConfig config;
     private final FormationSettings settings;
-    private final SecretExchange.Credentials credentials;
+    private final FounderCalls calls;
     private final NodeDirectory directory;
     private final FirstFiles files;
     private final Semaphore news = new Semaphore(0);
@@ -61,7 +62,7 @@ public final class FirstStart {
     public FirstStart(QuorateConfig config) {
         this.config = config;
         settings = config.formation();
-        credentials = new SecretExchange.Credentials(settings.name(), settings.secretFile());
+        calls = new FounderCalls(config);
         directory = new NodeDirectory(config.directory());
         files = new FirstFiles(directory);
     }
@@ -144,7 +145,18 @@ public final class FirstStart {
                 new SecretExchange.Host() {
                     @Override
                     public SecretExchange.Credentials credentials() {
-                        return credentials;
+                        return calls.credentials();
+                    }
+
+                    @Override
+                    public @Nullable MemberNotice noticed(MemberNotice notice) {
+                        Formation current = formation;
+                        if (current != null && Addresses.canBeCalled(notice.name())) {
+                            synchronized (current) {
+                                current.noticed(notice);
+                            }
+                        }
+                        return null;
                     }
 
                     @Override
@@ -217,8 +229,7 @@ public final class FirstStart {
     private void inquire(Formation current, long round, String founder, Inquiry own) {
         Runnable call =
                 () -> {
-                    InquiryReply reply =
-                            SecretExchange.inquire(enrolmentAddress(founder), credentials, own);
+                    InquiryReply reply = calls.inquire(founder, own);
                     synchronized (current) {
                         current.replied(round, founder, reply);
                     }
@@ -241,8 +252,8 @@ public final class FirstStart {
         String name = config.links().announced();
         // the node registers its other addresses at each start
         SortedMap<String, String> addresses = new TreeMap<>();
-        if (!enrolmentAddress(name).equals(name)) {
-            addresses.put("enrol", enrolmentAddress(name));
+        if (!calls.enrolmentAddress(name).equals(name)) {
+            addresses.put("enrol", calls.enrolmentAddress(name));
         }
         Claim claim =
                 new Claim(
@@ -254,15 +265,5 @@ public final class FirstStart {
                         new TreeMap<>(settings.labels()),
                         ClusterCatalog.SUPPORTED);
         return new Inquiry(claim, request.der(), settings.founders(), settings.cluster());
-    }
-
-    /// A node's enrolment port is as far from its links port as this node's own.
-    private String enrolmentAddress(String node) {
-        int distance = port(config.links().enrol()) - port(config.links().listen());
-        return node.substring(0, node.lastIndexOf(':') + 1) + (port(node) + distance);
-    }
-
-    private static int port(String address) {
-        return Addresses.parse(address).getPort();
     }
 }

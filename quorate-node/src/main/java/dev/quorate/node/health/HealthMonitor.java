@@ -158,7 +158,8 @@ public final class HealthMonitor {
                 StuckTransactions.waits(sample.locks(), view.groupOfVShard()),
                 facts.with(sample.certificates()),
                 failures.get(),
-                sample.relays());
+                sample.relays(),
+                sample.conflicts());
     }
 
     /// The problems of the cluster, at most three seconds old. Blocks for two seconds if a linked

@@ -2,6 +2,7 @@ package dev.quorate.node.health;
 
 import dev.quorate.core.GroupStatus;
 import dev.quorate.core.ReplicaProgress;
+import dev.quorate.enrolment.IdentityConflicts;
 import dev.quorate.raft.RaftEffect;
 import dev.quorate.types.NodeId;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param waits transactions in the groups that it leads, which another group keeps from ending
 /// @param failures recent ones of the application's code; null from older releases
 /// @param relays null from older releases
+/// @param conflicts null from older releases
 public record HealthReport(
         long node,
         String state,
@@ -26,7 +28,8 @@ public record HealthReport(
         List<StuckTransactions.Wait> waits,
         HostFacts host,
         @Nullable List<String> failures,
-        @Nullable List<RelayedPeer> relays) {
+        @Nullable List<RelayedPeer> relays,
+        @Nullable List<IdentityConflicts.Conflict> conflicts) {
     /// A peer that the node reaches only through another node.
     ///
     /// @param millis for how long

@@ -78,6 +78,7 @@ final class NodeProblems {
                     .forEach(one -> all.add(expiry(report.id(), one, evidence.now())));
         }
         addDifferences(evidence, all);
+        all.addAll(IdentityProblems.of(evidence));
         return all;
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.node.health;
 
+import dev.quorate.enrolment.IdentityConflicts;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.types.NodeId;
@@ -17,4 +18,5 @@ public record NodeSample(
         List<HealthReport.Replica> replicas,
         List<TransactionStatus.Group> locks,
         List<HostFacts.Expiry> certificates,
-        List<HealthReport.RelayedPeer> relays) {}
+        List<HealthReport.RelayedPeer> relays,
+        List<IdentityConflicts.Conflict> conflicts) {}

@@ -49,7 +49,11 @@ public record Problem(
         REPLICA_BEHIND,
         DISK_FULL,
         ARCHIVE_HOLE,
-        BACKUP_UNVERIFIED;
+        BACKUP_UNVERIFIED,
+        DIRECTORY_COPIED,
+        DIRECTORY_EMPTIED,
+        SECOND_CLUSTER,
+        CLUSTER_ID_MISSING;
 
         /// Such as `node-down`.
         public String label() {

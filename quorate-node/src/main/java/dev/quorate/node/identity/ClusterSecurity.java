@@ -1,7 +1,9 @@
 package dev.quorate.node.identity;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.enrolment.Inquiry;
 import dev.quorate.enrolment.JoinTokenPolicy;
+import dev.quorate.enrolment.MemberNotice;
 import dev.quorate.metadata.CaCertificate;
 import dev.quorate.metadata.CaTrustChange;
 import dev.quorate.metadata.JoinTokenState;
@@ -37,6 +39,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -142,6 +146,16 @@ public final class ClusterSecurity implements AutoCloseable {
             registrar = started;
             started.watch(isHeard);
             enrolment.serveBySecret(started);
+        }
+    }
+
+    /// Passes on what nodes with the cluster's secret state about themselves.
+    ///
+    /// @hidden
+    public void reportTo(
+            Function<MemberNotice, MemberNotice> notices, Consumer<Inquiry> inquiries) {
+        if (registrar instanceof SecretRegistrar started) {
+            started.reportTo(notices, inquiries);
         }
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.enrolment.AdmissionPolicy;
 import dev.quorate.enrolment.EnrolmentDecision;
 import dev.quorate.enrolment.Inquiry;
 import dev.quorate.enrolment.InquiryReply;
+import dev.quorate.enrolment.MemberNotice;
 import dev.quorate.enrolment.MemberSilence;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.config.FormationSettings;
@@ -32,6 +33,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,6 +61,8 @@ final class SecretRegistrar implements SecretExchange.Host, AutoCloseable {
 
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile String reported = "";
+    private volatile @Nullable Function<MemberNotice, MemberNotice> notices;
+    private volatile Consumer<Inquiry> inquiries = _ -> {};
 
     SecretRegistrar(
             QuorateConfig config,
@@ -103,8 +108,20 @@ final class SecretRegistrar implements SecretExchange.Host, AutoCloseable {
         return credentials;
     }
 
+    void reportTo(Function<MemberNotice, MemberNotice> ofMembers, Consumer<Inquiry> ofEmptyNodes) {
+        notices = ofMembers;
+        inquiries = ofEmptyNodes;
+    }
+
+    @Override
+    public @Nullable MemberNotice noticed(MemberNotice notice) {
+        var receiver = notices;
+        return receiver == null ? null : receiver.apply(notice);
+    }
+
     @Override
     public InquiryReply reply(Inquiry inquiry) {
+        inquiries.accept(inquiry);
         Bytes signer = identity.now().issuerSha256();
         Bytes held = issuers.find(signer) == null ? Bytes.EMPTY : signer;
         MetadataView view = groupZero.view();

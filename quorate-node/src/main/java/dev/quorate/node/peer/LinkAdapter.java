@@ -2,6 +2,8 @@ package dev.quorate.node.peer;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.core.NodeInput;
+import dev.quorate.node.formation.CopyGuard;
+import dev.quorate.node.formation.IdentityWatch;
 import dev.quorate.node.liveness.LivenessLane;
 import dev.quorate.node.runtime.Mailbox;
 import dev.quorate.node.runtime.TraceLog;
@@ -39,6 +41,8 @@ public final class LinkAdapter implements Links.Listener {
     private volatile @Nullable Links links;
     private volatile @Nullable LivenessLane liveness;
     private volatile @Nullable PeerBook peers;
+    private volatile @Nullable CopyGuard guard;
+    private volatile @Nullable IdentityWatch watch;
     private volatile BiConsumer<NodeId, PeerMessage.QueryFrame> queries = (_, _) -> {};
     private volatile PeerMessage.@Nullable OwnAddress here;
 
@@ -68,6 +72,12 @@ public final class LinkAdapter implements Links.Listener {
         queries = receiver;
     }
 
+    /// Sets what holds back a node in a copied directory, and what reports such nodes.
+    public void guardIdentity(CopyGuard copyGuard, IdentityWatch identityWatch) {
+        guard = copyGuard;
+        watch = identityWatch;
+    }
+
     /// Sets the address book, and this node's address for each new link.
     public void exchangeAddresses(PeerBook book, PeerMessage.OwnAddress own) {
         peers = book;
@@ -76,6 +86,9 @@ public final class LinkAdapter implements Links.Listener {
 
     @Override
     public void linkUp(NodeId peer) {
+        if (guard instanceof CopyGuard waiting) {
+            waiting.acceptedBy(peer);
+        }
         refused.removeIf(known -> known.peer().equals(peer));
         mailbox.post(new NodeInput.LinkChanged(peer, true));
         LivenessLane lane = liveness;
@@ -147,6 +160,8 @@ public final class LinkAdapter implements Links.Listener {
                 addressReceived(from, new PeerMessage.PeerAddress(from, bootEpoch, address));
             } else if (message instanceof PeerMessage.PeerAddress place) {
                 addressReceived(from, place);
+            } else if (guard instanceof CopyGuard copy && copy.isWaiting()) {
+                dropped.getAndIncrement();
             } else if (message instanceof PeerMessage.AnswerPart part) {
                 partReceived(from, part);
             } else if (!mailbox.offer(new NodeInput.Received(from, message), bytes)) {
@@ -219,6 +234,13 @@ public final class LinkAdapter implements Links.Listener {
     @Override
     public void turnedAway(NodeId by, String why) {
         mailbox.post(new NodeInput.TurnedAway(by, why));
+    }
+
+    @Override
+    public void copyRefused(NodeId copy, String why) {
+        if (watch instanceof IdentityWatch reporting) {
+            reporting.refused(copy, why);
+        }
     }
 
     @Override

@@ -74,7 +74,8 @@ class ProblemRulesTest {
                             jobs,
                             /* resources= */ null),
                     /* failures= */ null,
-                    relays);
+                    relays,
+                    /* conflicts= */ null);
         }
     }
 

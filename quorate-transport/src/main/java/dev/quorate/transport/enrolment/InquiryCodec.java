@@ -3,6 +3,7 @@ package dev.quorate.transport.enrolment;
 import dev.quorate.enrolment.Claim;
 import dev.quorate.enrolment.Inquiry;
 import dev.quorate.enrolment.InquiryReply;
+import dev.quorate.enrolment.MemberNotice;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.transport.CertificateRequest;
 import dev.quorate.transport.EnrolmentRequest.Announcement;
@@ -14,6 +15,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Encoding of inquiries and their replies, described in `docs/formats/wire.md`. For any input, the
 /// decoders return a message or throw an [IOException].
@@ -49,6 +51,29 @@ public final class InquiryCodec {
                 case InquiryReply.Denied(String cause) -> cause(DENIED, cause, out);
             }
         });
+    }
+
+    /// Encodes a notice. It begins like an inquiry without a certificate request, which earlier
+    /// releases refuse.
+    public static byte[] encode(MemberNotice notice) {
+        return EnrolmentCodec.bytes(out -> {
+            EnrolmentCodec.blob(Bytes.EMPTY, out);
+            cluster(notice.cluster(), out);
+            EnrolmentCodec.text(notice.name(), out);
+            EnrolmentCodec.text(notice.copyOf(), out);
+        });
+    }
+
+    /// Decodes a notice; null if the message is an inquiry or a reply.
+    public static @Nullable MemberNotice decodeNotice(byte[] message) throws IOException {
+        return message.length < 2 || message[0] != 0 || message[1] != 0
+                ? null
+                : EnrolmentCodec.read(
+                        message,
+                        in -> {
+                            in.skipNBytes(2);
+                            return new MemberNotice(cluster(in), cause(in), cause(in));
+                        });
     }
 
     /// Decodes an inquiry, and checks the signature of its certificate request.

@@ -2,6 +2,7 @@ package dev.quorate.transport.enrolment;
 
 import dev.quorate.enrolment.Inquiry;
 import dev.quorate.enrolment.InquiryReply;
+import dev.quorate.enrolment.MemberNotice;
 import dev.quorate.transport.ClusterSecret;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
@@ -49,6 +50,13 @@ public final class SecretExchange {
 
         /// Replies to a client that has proved the secret.
         InquiryReply reply(Inquiry inquiry);
+
+        /// Takes the notice of such a client.
+        ///
+        /// @return this node's own; null if it belongs to no cluster
+        default @Nullable MemberNotice noticed(MemberNotice notice) {
+            return null;
+        }
     }
 
     private record Greeting(String cluster, List<Bytes> proofs) {}
@@ -57,6 +65,31 @@ public final class SecretExchange {
     ///
     /// @param address `host:port` of its enrolment server
     public static InquiryReply inquire(String address, Credentials credentials, Inquiry inquiry) {
+        try {
+            return InquiryCodec.decodeReply(
+                    exchange(address, credentials, InquiryCodec.encode(inquiry)));
+        } catch (IOException e) {
+            return new InquiryReply.NotYet(
+                    e.getMessage() == null ? "the connection was closed" : Enrolment.why(e));
+        }
+    }
+
+    /// Sends a notice to a founder. Blocks for up to ten seconds.
+    ///
+    /// @return the founder's own notice; null if it has no cluster, or the exchange has failed
+    public static @Nullable MemberNotice send(
+            String address, Credentials credentials, MemberNotice notice) {
+        try {
+            return InquiryCodec.decodeNotice(
+                    exchange(address, credentials, InquiryCodec.encode(notice)));
+        } catch (IOException _) {
+            return null;
+        }
+    }
+
+    /// The server's reply, or an encoded [InquiryReply] if the secret was not proved.
+    private static byte[] exchange(String address, Credentials credentials, byte[] request)
+            throws IOException {
         Socket socket = new Socket();
         try (EnrolmentStream stream = new EnrolmentStream(socket, DEADLINE)) {
             List<ClusterSecret> secrets = ClusterSecret.read(credentials.secretFile());
@@ -71,13 +104,10 @@ public final class SecretExchange {
             stream.write(tls, greeting(credentials.cluster(), proofs(secrets, CLIENT, session)));
             InquiryReply refusal = refusal(stream.read(tls), proofs(secrets, SERVER, session));
             if (refusal != null) {
-                return refusal;
+                return InquiryCodec.encode(refusal);
             }
-            stream.write(tls, InquiryCodec.encode(inquiry));
-            return InquiryCodec.decodeReply(stream.read(tls));
-        } catch (IOException e) {
-            return new InquiryReply.NotYet(
-                    e.getMessage() == null ? "the connection was closed" : Enrolment.why(e));
+            stream.write(tls, request);
+            return stream.read(tls);
         }
     }
 
@@ -112,8 +142,7 @@ public final class SecretExchange {
         byte[] verdict = verdict(host.credentials(), greeting, exported(tls));
         stream.write(tls, verdict);
         if (verdict[0] == PROVED) {
-            Inquiry inquiry = InquiryCodec.decodeInquiry(stream.read(tls));
-            stream.write(tls, InquiryCodec.encode(host.reply(inquiry)));
+            stream.write(tls, reply(host, stream.read(tls)));
         } else {
             LOG.info(
                     "Refused to enrol {}: {}",
@@ -124,6 +153,17 @@ public final class SecretExchange {
                         default -> "cluster.secret-file has no usable secret";
                     });
         }
+    }
+
+    private static byte[] reply(Host host, byte[] request) throws IOException {
+        MemberNotice notice = InquiryCodec.decodeNotice(request);
+        if (notice == null) {
+            return InquiryCodec.encode(host.reply(InquiryCodec.decodeInquiry(request)));
+        }
+        MemberNotice own = host.noticed(notice);
+        return own == null
+                ? InquiryCodec.encode(new InquiryReply.NotYet("it has no cluster"))
+                : InquiryCodec.encode(own);
     }
 
     private static byte[] verdict(Credentials credentials, Greeting greeting, Bytes session) {

@@ -294,6 +294,8 @@ public final class DialedConnection {
             // anyone
             if (code != null && code.isForEver() && state != State.DIALLING) {
                 context.turnedAway(peer, sentence);
+            } else if (code == RefusalCode.ROLLBACK && state != State.DIALLING) {
+                context.copyRefused(context.hello().node(), sentence);
             }
             end(CloseReason.REFUSED, peer + " " + refusal);
         }

@@ -79,7 +79,12 @@ public final class LinkContext {
 
     /// Checks and records a peer's hello; throws if it comes from an outdated process.
     void checkBoot(Hello theirs) throws Refused {
-        boots.see(theirs, options.pins().bootEpochOf(theirs.node()));
+        try {
+            boots.see(theirs, options.pins().bootEpochOf(theirs.node()));
+        } catch (Refused refused) {
+            copyRefused(theirs.node(), refused.sentence());
+            throw refused;
+        }
     }
 
     /// Refuses a build that does not support the cluster version: it might apply commands that it
@@ -160,6 +165,10 @@ public final class LinkContext {
 
     void linkDown(NodeId peer, String cause) {
         notifyListener(() -> listener.linkDown(peer, cause));
+    }
+
+    void copyRefused(NodeId copy, String why) {
+        notifyListener(() -> listener.copyRefused(copy, why));
     }
 
     void turnedAway(NodeId by, String why) {

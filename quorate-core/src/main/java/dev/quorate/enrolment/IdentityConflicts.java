@@ -1,0 +1,120 @@
+package dev.quorate.enrolment;
+
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.NodeInfo;
+import dev.quorate.types.ClusterId;
+import dev.quorate.types.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// The copied directories, emptied ones and second clusters that one node has met lately (ADR 95).
+/// Each is listed for as long as it is met again. Not thread-safe.
+public final class IdentityConflicts {
+    private static final long KEPT_NANOS = 30_000_000_000L;
+
+    /// A refused start is reported once, and supervisors repeat it after up to five minutes.
+    private static final long START_KEPT_NANOS = 600_000_000_000L;
+
+    private static final int COUNT_MAX = 32;
+
+    /// What is wrong.
+    public enum Kind {
+        /// A node has refused to start in a copy.
+        COPY_NOT_STARTED,
+        /// A link was refused, because one end runs in a copy.
+        COPY_RUNS,
+        /// A node without data has the name of a member.
+        EMPTIED,
+        /// A node with this cluster's name and secret belongs to another cluster.
+        SECOND_CLUSTER,
+        /// The loss of one directory during a partition would found a second cluster.
+        SOLE_FOUNDER
+    }
+
+    /// One conflict.
+    ///
+    /// @param subject the name or id of the node that causes it
+    public record Conflict(Kind kind, String subject, String sentence) {}
+
+    private record Sighting(Conflict conflict, long untilNanos, Predicate<MetadataView> lasts) {}
+
+    private final ClusterId cluster;
+    private final List<Sighting> sightings = new ArrayList<>();
+
+    public IdentityConflicts(ClusterId cluster) {
+        this.cluster = cluster;
+    }
+
+    /// Takes a notice that another node has sent, or has replied with.
+    public void noticed(MemberNotice other, long nowNanos) {
+        String name = other.name();
+        if (!other.copyOf().isEmpty()) {
+            add(
+                    new Conflict(
+                            Kind.COPY_NOT_STARTED,
+                            name,
+                            "%s has refused to start in a copy of the directory of %s."
+                                    .formatted(name, other.copyOf())),
+                    nowNanos + START_KEPT_NANOS,
+                    view -> named(view, name).findAny().isEmpty());
+        } else if (!other.cluster().equals(cluster)) {
+            add(
+                    new Conflict(
+                            Kind.SECOND_CLUSTER,
+                            name,
+                            "%s belongs to a second cluster with the same name and secret: %s, not %s."
+                                    .formatted(name, other.cluster(), cluster)),
+                    nowNanos + KEPT_NANOS,
+                    _ -> true);
+        }
+    }
+
+    /// Takes the inquiry of a node without data.
+    public void inquired(Inquiry inquiry, long nowNanos) {
+        add(
+                new Conflict(
+                        Kind.EMPTIED,
+                        inquiry.name(),
+                        "A node with an empty directory has the name of the member "
+                                + inquiry.name()
+                                + "."),
+                nowNanos + KEPT_NANOS,
+                view ->
+                        named(view, inquiry.name())
+                                .anyMatch(node -> !node.spkiPin().equals(inquiry.key())));
+    }
+
+    /// Takes the refusal of a link to or from a node whose directory is not its latest one.
+    public void refused(NodeId copy, String cause, long nowNanos) {
+        add(
+                new Conflict(Kind.COPY_RUNS, copy.toString(), "A link was refused: " + cause + "."),
+                nowNanos + KEPT_NANOS,
+                view -> !view.isRevoked(copy));
+    }
+
+    /// The conflicts that last.
+    public List<Conflict> current(MetadataView view, long nowNanos) {
+        sightings.removeIf(one -> nowNanos - one.untilNanos() >= 0);
+        return sightings.stream()
+                .filter(one -> one.lasts().test(view))
+                .map(Sighting::conflict)
+                .toList();
+    }
+
+    private void add(Conflict conflict, long untilNanos, Predicate<MetadataView> lasts) {
+        sightings.removeIf(one ->
+                one.conflict().kind() == conflict.kind()
+                        && one.conflict().subject().equals(conflict.subject()));
+        if (sightings.size() == COUNT_MAX) {
+            sightings.removeFirst();
+        }
+        sightings.add(new Sighting(conflict, untilNanos, lasts));
+    }
+
+    private static Stream<NodeInfo> named(MetadataView view, String name) {
+        return view.topology().nodes().stream()
+                .filter(node -> node.linksAddress().equals(name) && !view.isRevoked(node.id()));
+    }
+}

@@ -1,0 +1,59 @@
+package dev.quorate.node.health;
+
+import dev.quorate.enrolment.IdentityConflicts.Conflict;
+import dev.quorate.node.health.Problem.Kind;
+import java.util.List;
+import java.util.Objects;
+
+/// The problems of copied and emptied directories. Pure.
+final class IdentityProblems {
+    private IdentityProblems() {}
+
+    static List<Problem> of(Evidence evidence) {
+        return evidence.reports().stream()
+                .flatMap(report ->
+                        Objects.requireNonNullElse(report.conflicts(), List.<Conflict>of())
+                                .stream())
+                .distinct()
+                .map(IdentityProblems::of)
+                .toList();
+    }
+
+    private static Problem of(Conflict conflict) {
+        String subject = conflict.subject();
+        String sentence = conflict.sentence();
+        return switch (conflict.kind()) {
+            case COPY_NOT_STARTED ->
+                    Kind.DIRECTORY_COPIED.warning(
+                            subject,
+                            sentence,
+                            "Give a new node an empty directory. If the node has moved, set"
+                                    + " links.moved-from to its former address.");
+            case COPY_RUNS ->
+                    Kind.DIRECTORY_COPIED.critical(
+                            subject,
+                            sentence,
+                            "Stop the copy, and delete its directory. If the remaining node is"
+                                + " still refused, run `quorate nodes remove` for it, and let it"
+                                + " join with an empty directory.");
+            case EMPTIED ->
+                    Kind.DIRECTORY_EMPTIED.warning(
+                            subject,
+                            sentence,
+                            "If it has the wrong volume or name, stop it. Otherwise it replaces the"
+                                    + " member; its log says what it waits for.");
+            case SECOND_CLUSTER ->
+                    Kind.SECOND_CLUSTER.critical(
+                            subject,
+                            sentence,
+                            "Stop the nodes of the newer cluster, after saving what clients have"
+                                + " written there. Empty their directories, and start them with the"
+                                + " cluster.id of the older one.");
+            case SOLE_FOUNDER ->
+                    Kind.CLUSTER_ID_MISSING.warning(
+                            subject,
+                            sentence,
+                            "Set cluster.id to this id on all nodes, and restart the founder.");
+        };
+    }
+}

@@ -1,4 +1,4 @@
-# Sourced by .ci/run: installs the programs that the full tier uses, and finds its optional inputs.
+# Sourced by tools/suite.sh: installs the programs that the full tier uses, and finds its optional inputs.
 
 sudo=$([ "$(id -u)" = 0 ] || command -v sudo || true)
 missing=()
@@ -29,7 +29,7 @@ if [ -z "${QUORATE_TEST_SERVERS:-}" ]; then
             [ -x "$prefix/bin/$server" ] || micromamba create -q -y -p "$prefix" -c conda-forge "$server" || exit 1
             QUORATE_TEST_SERVERS+=:$prefix/bin/$server
         else
-            left_out+=("import and export with the current $server: micromamba is not installed")
+            echo "left out: import and export with the current $server, because micromamba is not installed"
         fi
     done
     export QUORATE_TEST_SERVERS

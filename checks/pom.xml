@@ -6,7 +6,7 @@
     <artifactId>quorate</artifactId>
     <version>0.3.0-SNAPSHOT</version>
   </parent>
-  <!-- checks of the source text; it depends on nothing, so they run first -->
+  <!-- checks of the source text, which run first because it depends on nothing; and the queue of ./build all -->
   <artifactId>checks</artifactId>
 
   <properties>
@@ -17,6 +17,18 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.StandardLocation;
@@ -22,21 +22,21 @@ import javax.tools.ToolProvider;
 /// Run by `./build mutants` in the repository's root.
 final class Mutants {
     private static final int SOFTWARE_ERROR = 70;
-    private static final Path WORK = Path.of("target/mutants").toAbsolutePath();
+
+    /// Several processes may run side by side.
+    private static final Path WORK =
+            Path.of("target/mutants", "run-" + ProcessHandle.current().pid()).toAbsolutePath();
 
     /// The check that has last killed each mutant. It is tried first, which saves the search.
     private static final Path KILLERS = Path.of("tools/mutant-killers.txt");
 
     /// What was asked for on the command line.
     ///
-    /// @param only parts of the names of the mutants to try; one empty part for all
-    /// @param slice which of `slices` equal parts of them runs, from 0
+    /// @param isChosen whether the mutant of a name is tried
     /// @param rounds seeds that every scenario of the simulator plays
     /// @param jobs mutants that run at once
     private record Options(
-            List<String> only,
-            int slice,
-            int slices,
+            Predicate<String> isChosen,
             long firstSeed,
             int rounds,
             int jobs,
@@ -47,27 +47,26 @@ final class Mutants {
             for (int at = 0; at + 1 < arguments.length; at += 2) {
                 given.put(arguments[at], arguments[at + 1]);
             }
-            String[] slice = given.getOrDefault("--slice", "0/1").split("/");
+            List<String> parts = List.of(given.getOrDefault("--only", "").split(","));
             List<String> known =
                     List.of(
                             "--only",
-                            "--slice",
+                            "--named",
                             "--seed",
                             "--seeds",
                             "--jobs",
                             "--fit",
                             "--killers");
-            if (!known.containsAll(given.keySet())
-                    || arguments.length % 2 != 0
-                    || slice.length != 2) {
+            if (!known.containsAll(given.keySet()) || arguments.length % 2 != 0) {
                 throw new IllegalArgumentException(
-                        "usage: ./build mutants [--only PART_OF_NAME,...] [--slice K/N] [--seeds"
-                            + " ROUNDS] [--seed FIRST] [--jobs N] [--fit only] [--killers save]");
+                        "usage: ./build mutants [--only PART_OF_NAME,...] [--named NAME,...]"
+                            + " [--seeds ROUNDS] [--seed FIRST] [--jobs N] [--fit only] [--killers"
+                            + " save]");
             }
             return new Options(
-                    List.of(given.getOrDefault("--only", "").split(",")),
-                    Integer.parseInt(slice[0]),
-                    Integer.parseInt(slice[1]),
+                    given.containsKey("--named")
+                            ? List.of(given.get("--named").split(","))::contains
+                            : name -> parts.stream().anyMatch(name::contains),
                     Long.parseLong(given.getOrDefault("--seed", "1")),
                     Integer.parseInt(given.getOrDefault("--seeds", "30")),
                     Integer.parseInt(given.getOrDefault("--jobs", "2")),
@@ -83,7 +82,7 @@ final class Mutants {
         this.options = options;
     }
 
-    /// Exits with 0 only if all mutants compile, and those of the slice are killed.
+    /// Exits with 0 only if the chosen mutants compile and are killed.
     public static void main(String[] arguments) throws Exception {
         System.exit(new Mutants(Options.parse(arguments)).run());
     }
@@ -95,31 +94,24 @@ final class Mutants {
             killers.put(words[0], words[1]);
         }
         killers.keySet().retainAll(all.stream().map(Mutant::name).toList());
-        all.removeIf(mutant -> options.only().stream().noneMatch(mutant.name()::contains));
+        all.removeIf(mutant -> !options.isChosen().test(mutant.name()));
         if (!compile(all)) {
             return SOFTWARE_ERROR;
         }
         if (options.fitOnly()) {
             return 0;
         }
-        List<Mutant> slice =
-                IntStream.range(0, all.size())
-                        .filter(i -> i % options.slices() == options.slice())
-                        .mapToObj(all::get)
-                        .toList();
         int survivors =
-                failuresOf(slice.stream().<Callable<Boolean>>map(one -> () -> kill(one)).toList());
+                failuresOf(all.stream().<Callable<Boolean>>map(one -> () -> kill(one)).toList());
         int unconfirmed =
                 failuresOf(
-                        slice.stream()
+                        all.stream()
                                 .map(Mutant::module)
                                 .distinct()
-                                .<Callable<Boolean>>map(module -> () -> confirm(module, slice))
+                                .<Callable<Boolean>>map(module -> () -> confirm(module, all))
                                 .toList());
-        System.out.printf(
-                "%d mutants killed, %d survived, %d left out%n",
-                slice.size() - survivors, survivors, all.size() - slice.size());
-        return survivors + unconfirmed == 0 && !slice.isEmpty() ? 0 : 1;
+        System.out.printf("%d mutants killed, %d survived%n", all.size() - survivors, survivors);
+        return survivors + unconfirmed == 0 && !all.isEmpty() ? 0 : 1;
     }
 
     /// Whether every mutant applies to today's sources, and compiles.

@@ -86,6 +86,8 @@ case $command in
         [[ ${1:-} =~ ^[a-z][a-z0-9_.-]+$ && ${2:-} =~ ^https://[A-Za-z0-9._~/-]+$ ]] ||
             fail "name your namespace and the https address of the Git repository: ./build signed-release NAMESPACE URL" 64
         [ -n "$(gpg --list-secret-keys --with-colons 2>/dev/null)" ] || fail "GnuPG has no secret key to sign with."
+        [ -z "$(git status --porcelain)" ] || fail "the checks would not run on the commit that is signed. Commit or remove your changes."
+        ./build all || fail "a release needs a complete run without a failure." 1
         export_sources
         name_owner "$1" "${2%.git}"
         shift 2

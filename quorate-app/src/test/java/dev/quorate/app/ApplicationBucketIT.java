@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// An application's state leaves through a real S3 server, encrypted, and comes back.
 @Tag("full")
+@Tag("needs:QUORATE_TEST_WEED")
 class ApplicationBucketIT {
     private static final Entity<Long> COUNTER =
             Entity.of("counter", 0L)

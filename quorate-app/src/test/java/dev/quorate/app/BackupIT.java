@@ -36,6 +36,7 @@ import redis.clients.jedis.exceptions.JedisException;
 /// A backup under load contains one moment of all groups, and is restored into a smaller cluster;
 /// so is any moment after it, from the archived changes.
 @Tag("full")
+@Tag("always")
 class BackupIT {
     private static final int WRITERS = 6;
     private static final int GROUPS = 4;

@@ -52,6 +52,7 @@ import redis.clients.jedis.Jedis;
 /// `-Dbucket.seconds=300 -Dbucket.moments=10` gives five minutes, of which one is without the
 /// server.
 @Tag("full")
+@Tag("needs:QUORATE_TEST_WEED")
 class BucketArchiveIT {
     private static final Duration PHASE =
             Duration.ofSeconds(Long.getLong("bucket.seconds", 40)).dividedBy(5);

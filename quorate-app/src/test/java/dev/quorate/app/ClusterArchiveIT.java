@@ -27,6 +27,7 @@ import redis.clients.jedis.exceptions.JedisException;
 /// The archive has no hole while groups are split and merged and the node that writes it is killed.
 /// `-Darchive.seconds` repeats that for a while, with each node.
 @Tag("full")
+@Tag("always")
 class ClusterArchiveIT {
     private static final int WRITERS = 3;
 

@@ -30,6 +30,7 @@ import redis.clients.jedis.JedisCluster;
 ///
 /// More rounds: `./build crash --rounds N`. Same random choices: `-Dcrash.seed=SEED`.
 @Tag("full")
+@Tag("always")
 class CrashIT {
     private static final int GROUPS = 16;
     private static final int WRITERS = 6;

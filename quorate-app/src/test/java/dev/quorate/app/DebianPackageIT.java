@@ -25,6 +25,7 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /// The Debian package that the profiles `full` and `release` make, installed in a directory.
 @Tag("full")
+@Tag("needs:root")
 class DebianPackageIT {
     private static final String ACCOUNT = "root:x:0:0::/root:/bin/sh\n";
 

@@ -25,6 +25,7 @@ import redis.clients.jedis.exceptions.JedisException;
 ///
 /// Checks rule R8.
 @Tag("full")
+@Tag("needs:root")
 class DiskReserveIT {
     private static final int VALUE_BYTES = 128 << 10;
     private static final int KEPT_KEYS = 20;

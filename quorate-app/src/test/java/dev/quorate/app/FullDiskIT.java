@@ -25,6 +25,7 @@ import redis.clients.jedis.JedisCluster;
 /// node must recover when there is space again (rule R8). If no small file system can be mounted,
 /// or with `-Dfulldisk.quota`, the test uses the quota of the journal instead.
 @Tag("full")
+@Tag("needs:root")
 class FullDiskIT {
     private static final int GROUPS = 3;
     private static final int VALUE_BYTES = 64 << 10;

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 /// in `gray/steps.sh`; they wait for conditions, and print how long that took.
 @EnabledOnOs(OS.LINUX)
 @Tag("full")
+@Tag("needs:root")
 class GrayFailuresIT {
     private static final Path FILES = Path.of("src", "test", "resources", "gray").toAbsolutePath();
     private static final List<OpenPort> PORTS =

@@ -11,7 +11,11 @@ import java.util.concurrent.TimeUnit;
 /// The scripts in `src/test/resources/node`, with the packages that they import. Needs npm.
 final class NodePackages {
     private static final int MINUTES_MAX = 5;
-    private static final Path SCRIPTS = Path.of("target", "redis-clients").toAbsolutePath();
+
+    /// Several test processes may install at the same time.
+    private static final Path SCRIPTS =
+            Path.of("target", "redis-clients", Long.toString(ProcessHandle.current().pid()))
+                    .toAbsolutePath();
 
     private static final List<String> FILES =
             List.of(

@@ -39,6 +39,7 @@ import redis.clients.jedis.JedisCluster;
 
 /// Two of three nodes are gone for ever; the third continues alone, and a new one joins.
 @Tag("full")
+@Tag("always")
 class RecoveryIT {
     private static final int GROUPS = 2;
     private static final int KEYS = 100;

@@ -24,6 +24,7 @@ import redis.clients.jedis.JedisCluster;
 ///
 /// The keys and certificates in the archives were made for these tests.
 @Tag("full")
+@Tag("always")
 class ReleasedDataIT {
     @TempDir private Path directory;
 

@@ -6,9 +6,11 @@ import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.app.cluster.NodeProcess;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,10 +28,19 @@ final class ReleasedProgram {
         ProcessBuilder script =
                 new ProcessBuilder("../tools/released.sh", commit).redirectErrorStream(true);
         script.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        Process process = script.start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.onExit().join().exitValue()).as("%s", output).isZero();
-        return new ReleasedProgram(Path.of(output.lines().toList().getLast()));
+        // another test process may be building the same release
+        try (FileChannel lock =
+                        FileChannel.open(
+                                Path.of("target", "released.lock"),
+                                StandardOpenOption.CREATE,
+                                StandardOpenOption.WRITE);
+                var _ = lock.lock()) {
+            Process process = script.start();
+            String output =
+                    new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(process.onExit().join().exitValue()).as("%s", output).isZero();
+            return new ReleasedProgram(Path.of(output.lines().toList().getLast()));
+        }
     }
 
     /// The classes of all modules.

@@ -22,6 +22,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /// Objects in a real S3 server, and in one that throttles.
 @Tag("full")
+@Tag("needs:QUORATE_TEST_WEED")
 class S3StoreIT {
     private static final Bytes FIRST = Bytes.utf8("first");
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// with a stand-in for systemd. The installation of Java and of the package is not run.
 @EnabledOnOs(OS.LINUX) // network namespaces
 @Tag("full")
+@Tag("needs:root")
 class SecuredClusterIT {
     /// Commands that other tests run: they need a new or a stopped cluster.
     private static final List<String> ELSEWHERE =

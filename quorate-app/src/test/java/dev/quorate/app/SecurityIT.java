@@ -39,6 +39,7 @@ import redis.clients.jedis.JedisCluster;
 
 /// Certificates and join tokens of a running cluster, with the commands that operators use.
 @Tag("full")
+@Tag("always")
 class SecurityIT {
     @TempDir private Path directory;
 

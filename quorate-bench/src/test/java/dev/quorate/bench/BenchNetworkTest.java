@@ -18,6 +18,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("full")
+@Tag("needs:root")
 @EnabledOnOs(OS.LINUX)
 class BenchNetworkTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(600);

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A node of three loses data it had promised to keep: its replicas stand back, group 0 hears of it
 /// and has them replaced, and nothing that was acknowledged is lost (rule R7).
 @Tag("full")
+@Tag("always")
 class LostDataTest {
     private static final GroupId GROUP = new GroupId(1);
     private static final String MARK = "key=a value that nobody else has";

@@ -58,6 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Certificates, authorities, tokens and revocation in a cluster of three whole nodes in one
 /// process, over real sockets and files.
 @Tag("full")
+@Tag("always")
 class SecurityTest {
     private static final GroupId GROUP = new GroupId(1);
 

@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /// A rolling upgrade of an application whose command gets a new component.
 @Tag("full")
+@Tag("always")
 class ServiceUpgradeTest {
     record Pay(long amount) {}
 

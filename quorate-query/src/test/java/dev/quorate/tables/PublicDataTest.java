@@ -67,6 +67,7 @@ import org.locationtech.jts.io.WKTReader;
 
 /// The known answers of public data sets, on five nodes; `docs/TESTING.md` has their sources.
 @Tag("full")
+@Tag("needs:QUORATE_TEST_DATA")
 @EnabledIfEnvironmentVariable(named = "QUORATE_TEST_DATA", matches = ".+")
 class PublicDataTest {
     private static final Path DATA = Path.of(System.getenv().getOrDefault("QUORATE_TEST_DATA", ""));

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.TestFactory;
 /// a cluster is founded and while nodes join, leave and are removed. The cluster must always reach
 /// the requested state.
 @Tag("full")
+@Tag("always")
 class CrashDuringMembershipChangeTest {
     private static final NodeId N1 = new NodeId(1);
     private static final NodeId N3 = new NodeId(3);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.TestFactory;
 ///
 /// Checks rule R16.
 @Tag("full")
+@Tag("always")
 class CrashDuringShardMoveTest {
     private static final GroupId SOURCE = new GroupId(1);
     private static final GroupId TARGET = new GroupId(2);

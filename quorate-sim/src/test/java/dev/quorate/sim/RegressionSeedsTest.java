@@ -13,6 +13,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /// Seeds that once failed, from `regressions.txt`, with a description of each failure.
 @Tag("full")
+@Tag("always")
 class RegressionSeedsTest {
     @TestFactory
     Stream<DynamicTest> seedsThatOnceFailed() throws IOException {

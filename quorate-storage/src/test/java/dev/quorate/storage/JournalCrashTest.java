@@ -16,6 +16,7 @@ import org.junit.jupiter.api.TestFactory;
 ///
 /// Checks rule R5.
 @Tag("full")
+@Tag("always")
 class JournalCrashTest {
     private static final int RESTARTS = 12;
 

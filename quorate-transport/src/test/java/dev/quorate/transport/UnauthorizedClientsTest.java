@@ -51,6 +51,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Unauthorized clients send every type of message, request transfers, and send the enrolment
 /// requests that need a client certificate, over QUIC and TCP. All must be refused.
 @Tag("full")
+@Tag("always")
 class UnauthorizedClientsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final NodeId N4 = new NodeId(4);

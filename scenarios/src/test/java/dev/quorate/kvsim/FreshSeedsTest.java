@@ -17,6 +17,7 @@ import org.junit.jupiter.api.TestFactory;
 ///
 /// System properties: `sim.freshSeeds` (seeds of each scenario) and `sim.base` (the first one).
 @Tag("sized")
+@Tag("always")
 class FreshSeedsTest {
     private static final long SEEDS = Long.getLong("sim.freshSeeds", 1);
     private static final long BASE = CommitSeed.base();

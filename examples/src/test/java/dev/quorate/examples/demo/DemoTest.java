@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the demo as a process on real data, whose answers were computed independently.
 @Tag("full")
+@Tag("needs:QUORATE_TEST_DATA")
 @EnabledIfEnvironmentVariable(named = "QUORATE_TEST_DATA", matches = ".+")
 class DemoTest {
     private static final Path DATA = Path.of(System.getenv().getOrDefault("QUORATE_TEST_DATA", ""));

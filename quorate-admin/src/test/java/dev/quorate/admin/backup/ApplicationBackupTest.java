@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Backup, restore and recovery of other machines than the store's.
 @Tag("full")
+@Tag("always")
 class ApplicationBackupTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Service<String, Void, Integer> TEXTS = Json.service("texts", Texts::new);

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Backups of one node: their files, and restores that fail or are interrupted.
 @Tag("full")
+@Tag("always")
 class BackupJobsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Bytes LARGE = Bytes.wrap(new byte[300_000]);

@@ -54,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Moments between backups, on one node.
 @Tag("full")
+@Tag("always")
 class ChangeArchiveTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Bytes KEY = Bytes.utf8("key");

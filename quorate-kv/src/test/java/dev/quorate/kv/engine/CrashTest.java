@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// all flushed data exists, a restore has either completed or had no effect, and destroyed data
 /// does not reappear.
 @Tag("full")
+@Tag("always")
 class CrashTest {
     private static final int ROUNDS = 4;
 

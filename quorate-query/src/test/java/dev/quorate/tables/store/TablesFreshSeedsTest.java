@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// System properties: `sim.freshSeeds` (their number) and `sim.base` (the first one).
 @Tag("sized")
+@Tag("always")
 class TablesFreshSeedsTest {
     private final Set<String> reached = new TreeSet<>();
     private final ApplicationScenario scenario =

@@ -1,0 +1,175 @@
+package dev.quorate.suite;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Runs parts side by side, whether or not others fail, and records each one that passes, so that
+/// an interrupted run can be resumed.
+///
+/// Each CPU gets one worker, which prefers the parts that wait for real nodes. One more worker
+/// takes only parts that compute, and so uses the time in which those wait.
+final class PartQueue {
+    private static final Duration HANG = Duration.ofMinutes(30);
+    private static final Pattern RECORD = Pattern.compile("(\\S+) (-?\\d+) (\\d+) (\\d+)\n");
+
+    private final Path home;
+    private final String sources;
+    private final Consumer<String> out;
+    private final Map<String, PartResult> results = new ConcurrentSkipListMap<>();
+
+    /// @param home the directory for logs and records
+    /// @param sources identifies the present sources
+    PartQueue(Path home, String sources, Consumer<String> out) {
+        this.home = home.toAbsolutePath();
+        this.sources = sources;
+        this.out = out;
+    }
+
+    /// Runs the parts that have not passed yet.
+    ///
+    /// @param isAccepted whether a pass on these sources still counts
+    /// @return the results of all parts, by name
+    Map<String, PartResult> run(List<SuitePart> parts, Predicate<String> isAccepted, int cpus)
+            throws IOException, InterruptedException, ExecutionException {
+        Queue<SuitePart> waiting = new ConcurrentLinkedQueue<>();
+        Queue<SuitePart> computing = new ConcurrentLinkedQueue<>();
+        for (SuitePart part : parts) {
+            PartResult earlier = recorded(part);
+            if (earlier != null && isAccepted.test(earlier.sources())) {
+                results.put(part.name(), earlier);
+            } else {
+                (part.onlyComputes() ? computing : waiting).add(part);
+            }
+        }
+        out.accept(
+                "%d parts, of which %d have passed before. Logs are in %s"
+                        .formatted(parts.size(), results.size(), home));
+        List<Callable<Boolean>> workers =
+                new ArrayList<>(
+                        Collections.nCopies(cpus, () -> drain(List.of(waiting, computing))));
+        workers.add(() -> drain(List.of(computing)));
+        try (ExecutorService pool = Executors.newCachedThreadPool()) {
+            for (Future<Boolean> worker : pool.invokeAll(workers)) {
+                worker.get();
+            }
+        }
+        return results;
+    }
+
+    Path log(String part) {
+        return home.resolve(part, "log");
+    }
+
+    private boolean drain(List<Queue<SuitePart>> queues) throws IOException, InterruptedException {
+        for (Queue<SuitePart> queue : queues) {
+            for (SuitePart part = queue.poll(); part != null; part = queue.poll()) {
+                PartResult result = execute(part);
+                results.put(part.name(), result);
+                if (result.hasPassed()) {
+                    Files.writeString(
+                            record(part),
+                            sources
+                                    + " "
+                                    + part.command().hashCode()
+                                    + " "
+                                    + result.seconds()
+                                    + " "
+                                    + result.passed()
+                                    + "\n");
+                }
+                out.accept(
+                        "%-6s %5d s  %s"
+                                .formatted(
+                                        result.hasPassed() ? "ok" : "FAILED",
+                                        result.seconds(),
+                                        part.name()));
+            }
+        }
+        return true;
+    }
+
+    private PartResult execute(SuitePart part) throws IOException, InterruptedException {
+        Path directory = Files.createDirectories(home.resolve(part.name()));
+        Path report = directory.resolve("TEST-junit-jupiter.xml");
+        Files.deleteIfExists(record(part));
+        Files.deleteIfExists(report);
+        List<String> command = new ArrayList<>(part.command());
+        if (part.hasTests()) {
+            command.add("--reports-dir=" + directory);
+        }
+        long beganNanos = System.nanoTime();
+        Process process =
+                new ProcessBuilder(command)
+                        .directory(part.directory().toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(log(part.name()).toFile())
+                        .start();
+        // registering fails once this JVM shuts down, which ends the worker
+        Thread stop = new Thread(() -> kill(process));
+        boolean hasEnded;
+        try {
+            Runtime.getRuntime().addShutdownHook(stop);
+            hasEnded = process.waitFor(HANG);
+            Runtime.getRuntime().removeShutdownHook(stop);
+        } catch (IllegalStateException _) {
+            throw new InterruptedException("the run was interrupted");
+        } finally {
+            kill(process);
+        }
+        if (!hasEnded) {
+            out.accept(part.name() + " was stopped after " + HANG.toMinutes() + " minutes");
+        }
+        return PartResult.of(
+                part,
+                sources,
+                Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds(),
+                hasEnded && process.exitValue() == 0,
+                Files.exists(report) ? Files.readString(report, StandardCharsets.ISO_8859_1) : "");
+    }
+
+    private static void kill(Process process) {
+        if (process.isAlive()) {
+            List<ProcessHandle> descendants = process.descendants().toList();
+            process.destroyForcibly();
+            descendants.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    /// The last pass of the same command; null if there is none, or its record is incomplete.
+    private @Nullable PartResult recorded(SuitePart part) throws IOException {
+        Matcher line =
+                RECORD.matcher(Files.exists(record(part)) ? Files.readString(record(part)) : "");
+        return line.matches() && Integer.parseInt(line.group(2)) == part.command().hashCode()
+                ? new PartResult(
+                        line.group(1),
+                        Long.parseLong(line.group(3)),
+                        Long.parseLong(line.group(4)),
+                        0,
+                        0)
+                : null;
+    }
+
+    private Path record(SuitePart part) {
+        return home.resolve(part.name(), "passed");
+    }
+}

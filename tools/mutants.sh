@@ -1,0 +1,14 @@
+#!/usr/bin/env bash
+# Runs tools/Mutants.java on the compiled modules, for ./build; --prepare compiles it. Needs JAVA_HOME.
+set -euo pipefail
+classpath=$(cat quorate-storage/target/test.classpath)
+classpath=quorate-app/target/classes:quorate-kv-sim/target/classes:quorate-query/target/classes:$classpath
+for module in quorate-app quorate-query; do
+    # with the bridge, the JDK logs a stack trace for each process that is started
+    classpath=$classpath:$(sed 's/[^:]*slf4j-jdk-platform-logging[^:]*//' $module/target/test.classpath)
+done
+if [ "$*" = --prepare ]; then
+    rm -rf target/mutants
+    exec "$JAVA_HOME/bin/javac" -Xlint:all -Werror -cp "$classpath" -d target/mutants/tool tools/*.java
+fi
+exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "target/mutants/tool:$classpath" Mutants "$@"

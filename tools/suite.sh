@@ -1,0 +1,46 @@
+#!/usr/bin/env bash
+# usage: tools/suite.sh all|commit|changed [--failed] [COMMIT]
+# For ./build and .ci/run: builds once, then runs lints, tests and mutants (dev.quorate.suite.Suite).
+set -euo pipefail
+cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
+home=$PWD/target/suite scope=("$1") accepted=same
+shift
+[ "${1:-}" != --failed ] || { accepted=any; shift; }
+git rev-parse HEAD >/dev/null || { echo "The full tier needs a Git clone, from which it builds earlier releases." >&2; exit 69; }
+
+# The hash of all files that Git does not ignore, committed or not.
+mkdir -p "$home"
+sources=$(export GIT_INDEX_FILE=$home/index && git read-tree HEAD && git add -A && git write-tree)
+case ${scope[0]}:$# in
+    all:0) ;;
+    commit:0) scope+=("$(git rev-list --count HEAD)") ;;
+    changed:[01])
+        base=${1:-$(git merge-base HEAD '@{upstream}' 2>/dev/null || echo HEAD)}
+        git diff -z --name-only --no-renames "$base" "$sources" -- >"$home/changed"
+        [ -s "$home/changed" ] || { echo "Nothing differs from $base. Name an earlier commit: ./build changed COMMIT" >&2; exit 64; }
+        while IFS= read -r -d '' file; do scope+=("$file"); done <"$home/changed" ;;
+    *) echo "usage: ./build all [--failed] | changed [--failed] [COMMIT]" >&2; exit 64 ;;
+esac
+
+. .ci/programs.sh
+. tools/jdk.sh
+JAVA_HOME=$(find_jdk)
+export JAVA_HOME LC_ALL=C.UTF-8
+echo "programs: $SECONDS s"
+
+# Another build may have replaced the classes since, with those of other sources.
+if [ "$(cat "$home/built" 2>/dev/null)" != "$sources" ] ||
+    [ -n "$(find ./*/target/{classes,test-classes,lib} -newer "$home/built" -print -quit)" ]; then
+    began=$SECONDS
+    rm -f "$home/built"
+    mvn -q -B -Pfull -DskipTests -Dspotless.check.skip verify \
+        dependency:build-classpath -Dmdep.outputFile=target/test.classpath
+    mvn -q -B -Pfull help:effective-pom -Doutput="$home/poms.xml"
+    tools/mutants.sh --prepare
+    echo "$sources" >"$home/built"
+    echo "build: $((SECONDS - began)) s"
+fi
+
+trap 'echo "programs, build and parts: $SECONDS s"' EXIT
+"$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "checks/target/classes:$(cat checks/target/test.classpath)" \
+    dev.quorate.suite.Suite "$sources" "$accepted" "${scope[@]}"

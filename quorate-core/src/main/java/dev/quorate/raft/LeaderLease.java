@@ -1,6 +1,7 @@
 package dev.quorate.raft;
 
 import dev.quorate.types.Moment;
+import java.util.ArrayDeque;
 
 /// A leader's lease: the time during which no other replica can be elected, so that the leader
 /// answers reads without a confirmation round (thesis §6.4.1, rule R11).
@@ -13,9 +14,16 @@ import dev.quorate.types.Moment;
 final class LeaderLease {
     private static final int ROUNDS = 64;
 
+    /// Without a lease every read starts a round, so any number may be in flight. Beyond the latest
+    /// [#ROUNDS], the start of about so many rounds per lease is kept.
+    private static final int SAMPLES = 32;
+
+    private record Sample(long round, long sentNanos) {}
+
     private final long electedNanos;
     private final long lengthNanos;
     private final long[] sentNanos = new long[ROUNDS];
+    private final ArrayDeque<Sample> samples = new ArrayDeque<>();
     private long round;
     private long voidUntilNanos;
     private boolean ended;
@@ -39,15 +47,32 @@ final class LeaderLease {
     /// Starts a round of confirmations.
     void startRound(long nowNanos) {
         round++;
-        sentNanos[slot(round)] = sinceElection(nowNanos);
+        long startNanos = sinceElection(nowNanos);
+        sentNanos[slot(round)] = startNanos;
+        while (!samples.isEmpty() && startNanos - samples.getLast().sentNanos() > lengthNanos) {
+            samples.removeLast();
+        }
+        if (samples.isEmpty()
+                || startNanos - samples.getFirst().sentNanos() > lengthNanos / SAMPLES) {
+            samples.addFirst(new Sample(round, startNanos));
+        }
     }
 
     /// Start of a round, in nanoseconds since the leader was elected; `-1` if the round is unknown
-    /// or too old.
+    /// or too old. It may be the start of an earlier round, which only shortens the lease.
     long sentNanos(long answered) {
-        return answered <= 0 || answered > round || answered <= round - ROUNDS
-                ? -1
-                : sentNanos[slot(answered)];
+        if (answered <= 0 || answered > round) {
+            return -1;
+        }
+        if (answered > round - ROUNDS) {
+            return sentNanos[slot(answered)];
+        }
+        for (Sample sample : samples) { // the latest first
+            if (sample.round() <= answered) {
+                return sample.sentNanos();
+            }
+        }
+        return -1;
     }
 
     /// Checks the clocks for a jump. Called before every use of the lease.

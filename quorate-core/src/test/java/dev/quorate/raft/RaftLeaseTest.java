@@ -15,6 +15,8 @@ import dev.quorate.raft.RaftMessage.VoteRequest;
 import dev.quorate.types.LogPosition;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Leases (thesis §6.4.1) with the restrictions of rule R11.
 class RaftLeaseTest {
@@ -56,6 +58,30 @@ class RaftLeaseTest {
         leader.nowMillis = sentMillis + LEASE_NANOS / 1_000_000 - 1;
         assertThat(leader.raft.holdsLease(leader.now(), 1)).isTrue();
         leader.nowMillis = sentMillis + LEASE_NANOS / 1_000_000;
+        assertThat(leader.raft.holdsLease(leader.now(), 1)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 80", "3, 80", "20, 10", "5, 300"})
+    void theLeaseReturnsHoweverManyRoundsAreInFlight(int readsPerMilli, int roundTripMillis) {
+        // given reads without a lease, each of which starts a round
+        RaftDriver leader = RaftDriver.fresh().elect();
+        leader.step(new RaftInput.Applied(1));
+        long startMillis = leader.nowMillis;
+        int answeredMillis = 2_000;
+        for (int millis = 1; millis <= answeredMillis + roundTripMillis; millis++) {
+            leader.nowMillis = startMillis + millis;
+            for (int i = 0; i < readsPerMilli; i++) {
+                leader.step(READ);
+            }
+        }
+
+        // when an answer arrives after a round trip
+        leader.receive(N2, new HeartbeatReply(1, (long) answeredMillis * readsPerMilli));
+
+        // then there is a lease, which ends no later than the promise
+        assertThat(leader.step(READ).effects).containsExactly(new ReadReady(42, 1, true));
+        leader.nowMillis = startMillis + answeredMillis + LEASE_NANOS / 1_000_000;
         assertThat(leader.raft.holdsLease(leader.now(), 1)).isFalse();
     }
 

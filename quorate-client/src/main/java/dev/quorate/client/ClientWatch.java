@@ -3,6 +3,7 @@ package dev.quorate.client;
 import dev.quorate.client.core.CallEnd;
 import dev.quorate.client.core.ChangeStream;
 import dev.quorate.client.resp.RespValue;
+import dev.quorate.lock.EventFutures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -15,6 +16,7 @@ public final class ClientWatch implements AutoCloseable {
     private final ClientCalls calls;
     private final Consumer<ClientEvent> consumer;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final EventFutures<Void> endedFutures = EventFutures.following(ended);
     private final CompletableFuture<ChangeStream> stream = new CompletableFuture<>();
     private volatile String position;
 
@@ -46,7 +48,7 @@ public final class ClientWatch implements AutoCloseable {
     /// Completes when the watch was closed. It fails with an exception of the consumer, or with a
     /// [CallRejectedException]; after the code `COMPACTED`, read again.
     public CompletableFuture<Void> ended() {
-        return ended.copy();
+        return endedFutures.next();
     }
 
     /// Ends the watch. A call of the consumer that has begun still returns.

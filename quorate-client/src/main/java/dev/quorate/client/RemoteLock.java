@@ -3,6 +3,7 @@ package dev.quorate.client;
 import dev.quorate.client.core.CallEnd;
 import dev.quorate.client.core.SessionClaim;
 import dev.quorate.lock.Candidacy;
+import dev.quorate.lock.EventFutures;
 import dev.quorate.lock.FencedLock;
 import java.time.Duration;
 import java.util.Locale;
@@ -24,6 +25,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
     private final CompletableFuture<Optional<RemoteLock>> given = new CompletableFuture<>();
     private final CountDownLatch decided = new CountDownLatch(1);
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
+    private final EventFutures<Void> lostFutures = EventFutures.following(lost);
     private volatile long token;
 
     private RemoteLock(ClientCalls calls, SessionClaim.Spec spec) {
@@ -92,7 +94,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
 
     @Override
     public CompletableFuture<Void> lost() {
-        return lost.copy();
+        return lostFutures.next();
     }
 
     /// Releases the claim, and waits for the cluster within the client's deadline. After that the

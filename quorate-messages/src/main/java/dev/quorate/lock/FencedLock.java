@@ -11,7 +11,8 @@ public interface FencedLock extends AutoCloseable {
     /// Whether the lock is certainly held now.
     boolean isHeld();
 
-    /// Completes when the lock was lost or released.
+    /// Completes when the lock was lost or released. It may be polled: after many calls without a
+    /// callback, callers get shared futures, of which only a `copy()` can be cancelled.
     CompletableFuture<Void> lost();
 
     /// Releases the lock.

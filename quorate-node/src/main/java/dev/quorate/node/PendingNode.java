@@ -1,6 +1,7 @@
 package dev.quorate.node;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.lock.EventFutures;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.node.formation.FirstStart;
@@ -21,6 +22,7 @@ public final class PendingNode implements AutoCloseable {
 
     private final FirstStart firstStart;
     private final CompletableFuture<Quorate> ready = new CompletableFuture<>();
+    private final EventFutures<Quorate> readyFutures = EventFutures.following(ready);
 
     /// Completes when the starting thread no longer holds ports or files.
     private final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -43,7 +45,7 @@ public final class PendingNode implements AutoCloseable {
 
     /// Completes with the node when it is ready; fails if it cannot start, or after [#close].
     public CompletableFuture<Quorate> ready() {
-        return ready.copy();
+        return readyFutures.next();
     }
 
     /// For whom the node waits and why, as a sentence for a readiness probe; empty once it is

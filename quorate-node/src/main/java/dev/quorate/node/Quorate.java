@@ -626,7 +626,7 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// Completes with the final state when the node has stopped or failed. A failed node has
     /// released all its resources and must be restarted.
     public CompletableFuture<Lifecycle> ended() {
-        return parts.health().ended().copy();
+        return parts.health().endedForCaller();
     }
 
     /// Hands over this node's leadership (for `limits.drain` at most); the node still serves

@@ -7,6 +7,7 @@ import dev.quorate.api.Outcome.Retry;
 import dev.quorate.api.Outcome.Unknown;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.lock.EventFutures;
 import dev.quorate.node.boundary.CallbackLoop;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.service.Change;
@@ -48,6 +49,7 @@ public final class Watch implements AutoCloseable {
     private final CallbackLoop loop;
     private final Consumer<Change> consumer;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final EventFutures<Void> endedFutures = EventFutures.following(ended);
     private final Scheduler scheduler;
 
     private volatile CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
@@ -232,7 +234,7 @@ public final class Watch implements AutoCloseable {
 
     /// Completes when the watch was closed, and fails when it cannot continue.
     public CompletableFuture<Void> ended() {
-        return ended.copy();
+        return endedFutures.next();
     }
 
     /// Ends the watch; the consumer is not called again after it has returned, except for the

@@ -1,6 +1,6 @@
 package dev.quorate.node.coordination;
 
-import java.util.ArrayList;
+import dev.quorate.lock.EventFutures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -13,37 +13,30 @@ final class HoldingEvent {
 
     private static final long POLL_NANOS = 100_000;
 
-    private final List<CompletableFuture<Void>> futures = new ArrayList<>();
-    private boolean hasHappened;
+    private final CompletableFuture<Void> happened = new CompletableFuture<>();
+    private final EventFutures<Void> futures = new EventFutures<>(happened);
 
-    synchronized CompletableFuture<Void> future() {
-        if (hasHappened) {
-            return CompletableFuture.completedFuture(null);
-        }
-        futures.add(new CompletableFuture<>());
-        return futures.getLast();
+    CompletableFuture<Void> future() {
+        return futures.next();
     }
 
     /// Begins to complete the futures; runs no code of the application.
     ///
     /// @return whether there are any
-    synchronized boolean fire() {
-        hasHappened = true;
-        if (!futures.isEmpty()) {
-            start(() -> futures().forEach(HoldingEvent::complete));
+    boolean fire() {
+        happened.complete(null);
+        List<CompletableFuture<Void>> waiting = futures.all();
+        if (!waiting.isEmpty()) {
+            start(() -> waiting.forEach(this::complete));
         }
-        return !futures.isEmpty();
+        return !waiting.isEmpty();
     }
 
-    private synchronized List<CompletableFuture<Void>> futures() {
-        return List.copyOf(futures);
-    }
-
-    private static void complete(CompletableFuture<Void> future) {
+    private void complete(CompletableFuture<Void> future) {
         if (future.getNumberOfDependents() == 0) {
-            future.complete(null);
+            futures.deliver(future);
         } else {
-            start(() -> future.complete(null));
+            start(() -> futures.deliver(future));
         }
     }
 
@@ -53,7 +46,7 @@ final class HoldingEvent {
 
     /// Waits until the futures are complete, but not for their callbacks.
     void awaitDelivery(long untilNanos) {
-        for (CompletableFuture<Void> future : futures()) {
+        for (CompletableFuture<Void> future : futures.all()) {
             // join() could run callbacks in this thread, or wait behind them
             while (!future.isDone() && System.nanoTime() - untilNanos < 0) {
                 LockSupport.parkNanos(POLL_NANOS);

@@ -1,5 +1,6 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.lock.EventFutures;
 import dev.quorate.node.boundary.CallbackLoop;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class Subscription implements AutoCloseable {
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final EventFutures<Void> endedFutures = EventFutures.following(ended);
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final CallbackLoop loop;
 
@@ -36,7 +38,7 @@ public final class Subscription implements AutoCloseable {
 
     /// Completes when the subscription was closed, and fails with what the listener has thrown.
     public CompletableFuture<Void> ended() {
-        return ended.copy();
+        return endedFutures.next();
     }
 
     /// Ends the subscription. Waits up to 10 seconds for a running call of the listener, and then

@@ -1,5 +1,6 @@
 package dev.quorate.node.supervision;
 
+import dev.quorate.lock.EventFutures;
 import dev.quorate.node.Lifecycle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -11,6 +12,7 @@ public final class Health {
     private volatile boolean isRegistered;
     private volatile boolean wasReady;
     private final CompletableFuture<Lifecycle> ended = new CompletableFuture<>();
+    private final EventFutures<Lifecycle> endedFutures = EventFutures.following(ended);
     private final AtomicReference<Runnable> onFailure = new AtomicReference<>(() -> {});
 
     public Lifecycle lifecycle() {
@@ -29,6 +31,11 @@ public final class Health {
     /// Completes when the node has failed or stopped.
     public CompletableFuture<Lifecycle> ended() {
         return ended;
+    }
+
+    /// Like [#ended], for an application, which may poll or cancel it.
+    public CompletableFuture<Lifecycle> endedForCaller() {
+        return endedFutures.next();
     }
 
     /// Sets the action to run, on its own thread, when the node fails.

@@ -358,7 +358,8 @@ final class Writes {
             return Elements.WRONG_TYPE;
         }
         Reply reply = value(key, old);
-        if (old != null) {
+        boolean isPersistent = old != null && !old.expires() && expiry instanceof Expiry.Never;
+        if (old != null && !(isPersistent && keys.semantics().watchesLikeRedis())) {
             store(key, old.expiringAt(expiryMicros(expiry, old, now)), now);
         }
         return reply;

@@ -198,7 +198,7 @@ final class StoreWorkspace implements Workspace, HeldKeys {
 
     @Override
     public long version(Bytes key) {
-        return isChanged(key) ? 0 : stored.header(key).version();
+        return isChanged(key) && !keys.keepsVersion(key) ? 0 : stored.header(key).version();
     }
 
     @Override

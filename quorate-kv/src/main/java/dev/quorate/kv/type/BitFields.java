@@ -22,6 +22,9 @@ final class BitFields {
 
     private final Keyspace keys;
 
+    /// Whether the present command has changed its string.
+    private boolean hasChanged;
+
     BitFields(Keyspace keys) {
         this.keys = keys;
     }
@@ -129,6 +132,7 @@ final class BitFields {
             throw new LimitExceeded(INVALID_OFFSET);
         }
         StringValue value = StringValue.of(keys, key, keys.live(key, now));
+        hasChanged = length > value.length();
         if (length > 0) {
             value.edit((int) length);
         }
@@ -138,7 +142,7 @@ final class BitFields {
             keys.work().check();
             answers.add(execute(operation, value));
         }
-        if (length > 0) {
+        if (keys.semantics().watchesLikeRedis() ? hasChanged : length > 0) {
             value.save(now);
         }
         return new Reply.Sequence(answers);
@@ -181,7 +185,7 @@ final class BitFields {
         return offset;
     }
 
-    private static Reply execute(Operation operation, StringValue string) {
+    private Reply execute(Operation operation, StringValue string) {
         Field field = operation.field();
         byte[] value = field.bytesIn(string);
         BigInteger old = field.read(value);
@@ -198,6 +202,7 @@ final class BitFields {
         if (changed == null) {
             return Reply.NIL;
         }
+        hasChanged |= !changed.equals(old);
         field.write(value, changed);
         string.write(field.start(), value);
         return new Reply.Int((isSet ? old : changed).longValue());

@@ -366,7 +366,9 @@ public final class Lists {
                             Cell.listElement(list.first() + (atHead ? i : list.fields() - 1 - i)));
             elements.checkTaken(i);
         }
-        shrink(key, list, atHead ? count : 0, list.fields() - count);
+        if (count > 0 || !keys.semantics().watchesLikeRedis()) {
+            shrink(key, list, atHead ? count : 0, list.fields() - count);
+        }
         return taken.items;
     }
 
@@ -602,7 +604,7 @@ public final class Lists {
             List<Bytes> values = part(key, list, kept.first(), kept.count());
             Cell fresh = Cell.list(keys.newStamp(key, now), 0, 0, list.expiryMicros());
             push(key, fresh, values, false);
-        } else if (removed > 0) {
+        } else if (removed > 0 || keys.semantics().watchesLikeRedis()) {
             if (removed > Semantics.MOVED_MAX && !isUnlimited) {
                 throw new LimitExceeded(
                         "ERR this command can remove at most " + Semantics.MOVED_MAX + " elements");

@@ -235,7 +235,7 @@ final class StreamClaims {
     private void save(Bytes key, @Nullable Cell cell, StreamGroup group) {
         group.save();
         if (group.hasNewConsumer() && cell != null) {
-            keys.put(key, cell);
+            keys.putUnnoticed(key, cell);
         }
     }
 

@@ -85,7 +85,7 @@ final class StreamGroups {
                 group.last = startOrEnd(start, stream.last());
                 group.read = read;
                 group.save();
-                keys.put(key, cell);
+                keys.putUnnoticed(key, cell);
                 yield Reply.OK;
             }
             case "destroy" -> {
@@ -97,7 +97,7 @@ final class StreamGroups {
                     yield ZERO;
                 }
                 group.remove();
-                keys.put(key, cell);
+                keys.putUnnoticed(key, cell);
                 yield ONE;
             }
             case "createconsumer" -> {
@@ -111,7 +111,7 @@ final class StreamGroups {
                 }
                 group.consumer(consumer, TimeUnit.MICROSECONDS.toMillis(now));
                 group.save();
-                keys.put(key, cell);
+                keys.putUnnoticed(key, cell);
                 yield ONE;
             }
             case "delconsumer" -> {
@@ -183,7 +183,11 @@ final class StreamGroups {
                     .formerly("BUSYGROUP the stream has a consumer group of this name");
         }
         StreamGroup.created(rows, name, stream.groups(), first, read).save();
-        keys.put(key, changed);
+        if (old == null) {
+            keys.put(key, changed);
+        } else {
+            keys.putUnnoticed(key, changed);
+        }
         return Reply.OK;
     }
 
@@ -199,7 +203,7 @@ final class StreamGroups {
         ids.forEach(group::release);
         group.remove(consumer);
         group.save();
-        keys.put(key, cell);
+        keys.putUnnoticed(key, cell);
         return pending;
     }
 
@@ -271,7 +275,7 @@ final class StreamGroups {
             if (source.after() != null || !source.found().isEmpty()) {
                 source.group().save();
                 if (source.group().hasNewConsumer()) {
-                    keys.put(source.key(), source.cell());
+                    keys.putUnnoticed(source.key(), source.cell());
                 }
                 found.add(new Reply.Bulk(source.key()));
                 found.add(new Reply.Sequence(source.found()));

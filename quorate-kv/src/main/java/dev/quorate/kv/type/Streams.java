@@ -446,7 +446,7 @@ public final class Streams {
                         last,
                         deleted == null ? stream.deleted() : deleted,
                         added == StreamHeader.UNKNOWN ? stream.added() : added);
-        keys.put(key, changed.cell(old.expiryMicros()));
+        keys.putUnnoticed(key, changed.cell(old.expiryMicros()));
         return Reply.OK;
     }
 

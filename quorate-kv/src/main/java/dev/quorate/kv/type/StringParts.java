@@ -263,12 +263,17 @@ public final class StringParts {
         }
         StringValue value = string(key);
         int at = (int) (offset >> 3);
+        boolean grows = at >= value.length();
         value.edit(at + 1);
         byte[] old = value.read(at, 1);
+        int before = bit(old, offset & 7);
+        if (!grows && (before == 1) == bit.equals("1") && keys.semantics().watchesLikeRedis()) {
+            return new Reply.Int(before);
+        }
         int mask = 1 << (7 - (offset & 7));
         value.write(at, new byte[] {(byte) (bit.equals("1") ? old[0] | mask : old[0] & ~mask)});
         save(key, value);
-        return new Reply.Int(bit(old, offset & 7));
+        return new Reply.Int(before);
     }
 
     /// Bits from the first to the last, inclusive.

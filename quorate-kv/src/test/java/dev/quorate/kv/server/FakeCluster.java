@@ -307,6 +307,7 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
         Supplier<Bytes> work =
                 () -> {
                     FakeRun run = new FakeRun(this::machine, this::command);
+                    run.clusterVersion = version;
                     runs.add(run);
                     result.addAll(run.run(List.of(job), failsCommits));
                     return Bytes.EMPTY;

@@ -49,6 +49,9 @@ public final class FakeRun implements SlotAccess {
     /// Whether it behaves like a run with locks on keys, once its slots are locked.
     public boolean holdsKeys;
 
+    /// No write may need a later one.
+    int clusterVersion = ClusterVersion.V4;
+
     private final Function<VShardId, StateMachine> machines;
     private final Function<Bytes, Command> entries;
     private final Map<Integer, Long> stamps = new TreeMap<>();
@@ -80,7 +83,9 @@ public final class FakeRun implements SlotAccess {
         List<SlotBytes> writes = workspace.writes();
         for (SlotBytes write : writes) {
             assertThat(held.contains(write.slot())).isTrue();
-            assertThat(DataRequests.versionOf(write.content())).isEqualTo(ClusterVersion.V4);
+            assertThat(DataRequests.versionOf(write.content()))
+                    .isIn(ClusterVersion.V4, ClusterVersion.V6)
+                    .isLessThanOrEqualTo(clusterVersion);
             committedBytes += write.content().length();
         }
         List<SlotBytes> applied = failsCommit || writes.isEmpty() ? cleanUps : writes;

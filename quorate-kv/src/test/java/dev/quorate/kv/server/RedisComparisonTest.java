@@ -3,7 +3,9 @@ package dev.quorate.kv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
+import dev.quorate.kv.state.DataRequests;
 import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.request.CommandFlag;
 import dev.quorate.listener.topology.ListenerRole;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,10 +15,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,6 +29,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,6 +64,9 @@ class RedisComparisonTest {
 
     /// Redis refuses a count for which it has not enough memory.
     private static final String LARGE_COUNT = "XAUTOCLAIM .* COUNT 1234567890123456( JUSTID)?";
+
+    private static final String DUMPED_LIST =
+            "12010211110000000300816102f178ec03816102ff0a00daa0130c601b3a30";
 
     @TempDir private static Path directory;
     private static RedisServer redis;
@@ -140,6 +149,117 @@ class RedisComparisonTest {
         compare(type, ListenerRole.PLAIN);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "strings",
+                "long strings",
+                "hashes",
+                "lists",
+                "sets",
+                "sorted sets",
+                "sorted sets by name",
+                "streams",
+                "hyperloglogs"
+            })
+    void watchNoticesTheSameCommandsAsInRedis(String type) throws Exception {
+        List<String> wanted = new ArrayList<>(forms.get("keys"));
+        wanted.removeIf(form -> form.contains(" DB "));
+        wanted.addAll(forms.get("watched keys"));
+        for (int i = 0; i < 3; i++) {
+            wanted.addAll(forms.get(type));
+            wanted.addAll(forms.getOrDefault("watched " + type, List.of()));
+        }
+        // Redis counts an update of its cached estimate as a change; here PFCOUNT only reads
+        wanted.removeIf(form -> form.equals("PFCOUNT K"));
+        long seed = Long.getLong("redis.seed", 1);
+        Random random = new Random(seed);
+        Map<String, String> differences = new TreeMap<>();
+        try (FakeCluster cluster = new FakeCluster();
+                KvServer server =
+                        KvServer.start(
+                                cluster,
+                                ListenerOptions.of(
+                                        new ListenerOptions.Listener(
+                                                ListenerRole.PLAIN, "127.0.0.1", 0)));
+                Client own = new Client(server.address());
+                Client other = new Client(standalone.address())) {
+            other.call("FLUSHALL");
+            for (int i = 0; i < COMMANDS / 2; i++) {
+                Request request = request(wanted, /* mayBeWrong= */ false, random, i / 8);
+                // the first half runs in single entries, the second also in transactions
+                if (i >= COMMANDS / 4) {
+                    request =
+                            spread(
+                                    request,
+                                    /* mayWrap= */ !request.words()
+                                            .getFirst()
+                                            .matches("FLUSH.*|MOVE|RESTORE"),
+                                    random);
+                }
+                List<String> keys =
+                        request.words().stream()
+                                .filter(word -> word.matches("(k|\\{t})[0-3]"))
+                                .toList();
+                String key = keys.isEmpty() ? "k0" : keys.get(random.nextInt(keys.size()));
+                String length = other.call("STRLEN " + key);
+                boolean expected =
+                        isNoticed(request, key, other)
+                                || isNoticedOnlyHere(request, length, other.call("STRLEN " + key));
+                if (isNoticed(request, key, own) != expected) {
+                    differences.putIfAbsent(
+                            request.words().getFirst()
+                                    + (expected ? " is missed" : " aborts")
+                                    + (request.isInScript() ? " in a script" : ""),
+                            "WATCH " + key + ", " + request);
+                }
+            }
+        }
+
+        assertThat(differences).as("seed " + seed).isEmpty();
+    }
+
+    /// Redis overlooks that a failing `BITFIELD` extends its string. Here, a `RESTORE` with a past
+    /// expiry creates its key and removes it.
+    private static boolean isNoticedOnlyHere(
+            Request request, String lengthBefore, String lengthAfter) {
+        return request.words().contains("ABSTTL")
+                || (request.words().contains("FAIL") && !lengthBefore.equals(lengthAfter));
+    }
+
+    private static boolean isNoticed(Request request, String key, Client client)
+            throws IOException {
+        client.raw(
+                Client.encode("WATCH", key)
+                        + request.encode()
+                        + Client.encode("MULTI")
+                        + Client.encode("EXISTS", key)
+                        + Client.encode("EXEC"));
+        assertThat(client.read()).isEqualTo("+OK");
+        for (int i = 0; i < 3; i++) {
+            client.read();
+        }
+        return !client.read().startsWith("[");
+    }
+
+    @Test
+    void everyWriteCommandHasAForm() {
+        List<String> names =
+                forms.values().stream()
+                        .flatMap(List::stream)
+                        .flatMap(form -> Stream.of(form.split(" ", -1)[0].split("[{|}]", -1)))
+                        .map(name -> name.toLowerCase(Locale.ROOT))
+                        .toList();
+
+        assertThat(
+                        DataRequests.COMMANDS.stream()
+                                .filter(spec -> spec.has(CommandFlag.WRITE))
+                                .map(spec -> spec.name())
+                                .filter(name -> !names.contains(name)))
+                .as("only commands that Redis 7.0 lacks")
+                .containsExactly("delex");
+    }
+
     /// Gives each key its own slot. Some commands run in a script that declares other keys, so that
     /// those with one key use fetched rows, too.
     private static Request spread(Request request, boolean mayWrap, Random random) {
@@ -175,7 +295,7 @@ class RedisComparisonTest {
                         case "all" ->
                                 !name.matches(
                                         "hyperloglogs|transactions|across slots|long strings|.* by"
-                                                + " name");
+                                                + " name|watched .*");
                         case "transactions" -> name.matches("transactions|hashes|lists|sets");
                         default -> name.equals(type);
                     };
@@ -291,6 +411,8 @@ class RedisComparisonTest {
             case "F" -> Double.toString((random.nextInt(4001) - 2000) / 8.0);
             case "N" -> (time + 1) + "-" + random.nextInt(3);
             case "D" -> Math.max(0, time - random.nextInt(12)) + "-" + random.nextInt(3);
+            case "DUMPED" ->
+                    new String(HexFormat.of().parseHex(DUMPED_LIST), StandardCharsets.ISO_8859_1);
             case "G" -> "g" + random.nextInt(2);
             case "C" -> "c" + random.nextInt(3);
             case "L" -> random.nextInt(5) == 0 ? "+" : "[(".charAt(random.nextInt(2)) + "m4";

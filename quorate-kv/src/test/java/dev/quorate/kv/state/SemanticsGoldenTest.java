@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Pins what log entries of each cluster version do. In the files, an indented line is the
@@ -53,12 +53,15 @@ class SemanticsGoldenTest {
                 .isEqualTo(pinned(Files.readString(file(version)), version));
     }
 
-    @Test
-    void correctionsOfVersion5LeaveVersion4AsItWas() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"4, 100", "5, 40"})
+    void correctionsOfTheNextVersionLeaveAVersionAsItWas(int version, int linesMin)
+            throws IOException {
         List<String> lines =
-                Files.readAllLines(Path.of("src/test/resources/semantics-v4-edges.txt"));
-        Transcript transcript = new Transcript(ClusterVersion.V4);
-        assertThat(lines).hasSizeGreaterThan(100);
+                Files.readAllLines(
+                        Path.of("src/test/resources/semantics-v" + version + "-edges.txt"));
+        Transcript transcript = new Transcript(version);
+        assertThat(lines).hasSizeGreaterThan(linesMin);
         for (int i = 1; i < lines.size(); i += 2) {
             assertThat("    " + transcript.apply(lines.get(i)))
                     .as(lines.get(i))

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 /// keep return 1              a script that its vShard keeps
 /// named return 1             the same script by its digest
 /// load return 1              SCRIPT LOAD; `find` looks for that script, `flush` is SCRIPT FLUSH
+/// watch @a                   keeps the version of a key
 /// clear                      a step of FLUSHALL
 /// tick 10                    an empty entry, 10 ms later
 /// ```
@@ -59,6 +60,9 @@ final class TextLog {
         if (line.startsWith("batch ")) {
             return new KvWrite.Batch(
                     Stream.of(line.substring(6).split(" ; ", -1)).map(TextLog::write).toList());
+        }
+        if (line.startsWith("watch ")) {
+            return new KvWrite.KeepVersions(List.of(tagged(line.substring(6))));
         }
         if (line.equals("clear")) {
             BitSet vshards = new BitSet();

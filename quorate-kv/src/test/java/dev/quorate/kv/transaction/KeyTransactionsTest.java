@@ -436,4 +436,25 @@ class KeyTransactionsTest {
                                 "0"))
                 .isEqualTo(":100");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "5, XGROUP CREATE s g 0, PING, (none)",
+        "6, XGROUP CREATE s g 0, XSETID s 9-9, [+OK]",
+        "6, XGROUP CREATE s g 0, XADD s 2-2 a b, (none)",
+        "6, XADD s 2-2 a b, XGROUP CREATE s g 0, (none)",
+        "6, XGROUP CREATE s g 0, DEL s, (none)"
+    })
+    void watchIgnoresOnlyTheConsumerGroupsThatATransactionChanges(
+            int version, String first, String second, String reply) throws IOException {
+        cluster.version(version);
+        client.call("XADD s 1-1 a b");
+        other.call("WATCH s");
+
+        assertThat(last("MULTI", "SET elsewhere 1", first, second, "EXEC")).doesNotContain("ERR");
+
+        other.call("MULTI");
+        other.call("SET {s}guarded 1");
+        assertThat(other.call("EXEC")).isEqualTo(reply);
+    }
 }

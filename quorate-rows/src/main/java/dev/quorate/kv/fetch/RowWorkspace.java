@@ -115,12 +115,22 @@ public final class RowWorkspace implements Workspace {
         copy.changes()
                 .forEach((row, value) -> {
                     if (Rows.shardOf(row) >= 0) {
-                        bySlot.computeIfAbsent(stored.slotOf(row), begin)
-                                .row(row, value.orElse(null));
+                        add(
+                                row,
+                                value.orElse(null),
+                                bySlot.computeIfAbsent(stored.slotOf(row), begin));
                     }
                 });
         bySlot.values().forEach(RowWrites::flush);
         return commands;
+    }
+
+    private void add(Bytes row, @Nullable Bytes value, RowWrites out) {
+        if (value != null && Rows.isDataRow(row) && keys.keepsVersion(Rows.keyOfData(row))) {
+            out.unnoticedRow(row, value);
+        } else {
+            out.row(row, value);
+        }
     }
 
     /// The first of some consecutive stamps for a new collection.

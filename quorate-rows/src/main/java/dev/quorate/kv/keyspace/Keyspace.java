@@ -10,6 +10,7 @@ import dev.quorate.types.BytesWriter;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,10 @@ public final class Keyspace {
     private final KeyVersions watched;
     private final KeptRows kept;
     private final @Nullable HeldKeys held;
+
+    /// In the copy of a transaction: watched keys that only [#putUnnoticed] has changed.
+    private final Set<Bytes> unnoticed = new HashSet<>();
+
     private WriteSet pending = new WriteSet();
     private Status status;
     private volatile EntityRows entities;
@@ -186,7 +191,21 @@ public final class Keyspace {
         if (held == null) {
             return watched.version(key);
         }
-        return changed.containsKey(key) ? KeyVersions.NONE : held.version(key);
+        return changed.containsKey(key) && !keepsVersion(key)
+                ? KeyVersions.NONE
+                : held.version(key);
+    }
+
+    /// Whether a key keeps its version, although this copy of a transaction has changed its row.
+    public boolean keepsVersion(Bytes key) {
+        return !unnoticed.isEmpty() && unnoticed.contains(key);
+    }
+
+    private void raiseVersion(Bytes key) {
+        watched.changed(key, entryMicros);
+        if (keepsVersion(key)) {
+            unnoticed.remove(key);
+        }
     }
 
     private boolean isLive(Bytes key, Cell cell, long micros) {
@@ -216,12 +235,24 @@ public final class Keyspace {
     }
 
     public void put(Bytes key, Cell cell) {
+        raiseVersion(key);
+        put(key, cell, Cause.COMMAND);
+    }
+
+    /// Like [#put], for a change of an existing key that `WATCH` does not notice.
+    public void putUnnoticed(Bytes key, Cell cell) {
+        if (!semantics.watchesLikeRedis()) {
+            put(key, cell);
+            return;
+        }
+        if (held != null && version(key) != KeyVersions.NONE) {
+            unnoticed.add(key);
+        }
         put(key, cell, Cause.COMMAND);
     }
 
     private void put(Bytes key, Cell cell, Cause cause) {
         Cell old = header(key);
-        watched.changed(key, entryMicros);
         if (old == null) {
             counted(key, 1);
         }
@@ -287,10 +318,16 @@ public final class Keyspace {
         }
     }
 
+    /// Like [#store], for the row of a key that [#keepsVersion].
+    public void storeUnnoticed(Bytes suffix, Bytes value) {
+        put(Rows.keyOfData(rows.withSuffix(suffix)), Cell.decode(value), Cause.COPY);
+    }
+
     private void replace(Bytes key, @Nullable Bytes value) {
         if (value == null) {
             remove(key, Cause.COPY);
         } else {
+            raiseVersion(key);
             put(key, Cell.decode(value), Cause.COPY);
         }
     }
@@ -417,7 +454,7 @@ public final class Keyspace {
         if (old == null) {
             return;
         }
-        watched.changed(key, entryMicros);
+        raiseVersion(key);
         expiries.remove(key, old, pending);
         if (old.isCollection() && cause == Cause.COMMAND) {
             elements.leaveFields(key, old);

@@ -124,6 +124,14 @@ public record Semantics(int version) {
         return version >= ClusterVersion.V5;
     }
 
+    /// Whether `WATCH` notices the same commands as in Redis. Before, it noticed `SETBIT`,
+    /// `BITFIELD`, `GETEX PERSIST` and pops that changed nothing, which also had keyspace events,
+    /// as well as `XSETID` and changes of consumer groups. It missed an `LTRIM` that kept all
+    /// elements.
+    public boolean watchesLikeRedis() {
+        return version >= ClusterVersion.V6;
+    }
+
     /// The number of elements that a command with a count handles at most.
     public long count(long wanted) {
         return honoursCounts() ? wanted : Math.min(wanted, MOVED_MAX);

@@ -22,9 +22,13 @@ public final class RowWrites {
     /// semantics, so it is the same in all versions.
     private static final Bytes HEADER = Bytes.wrap(new byte[] {2, 4, 22});
 
+    /// Replaces the header in a command with [#PUT_UNNOTICED], which needs cluster version 6.
+    private static final Bytes HEADER_V6 = Bytes.wrap(new byte[] {2, 6, 22});
+
     private static final int REMOVE = 0;
     private static final int PUT = 1;
     private static final int REPORT = 2;
+    private static final int PUT_UNNOTICED = 3;
     private static final List<KeyChanges.Feed> FEEDS = List.of(KeyChanges.Feed.values());
 
     private final int slot;
@@ -43,6 +47,13 @@ public final class RowWrites {
         if (value != null) {
             out.bytes(value);
         }
+    }
+
+    /// Adds the row of a key whose change `WATCH` does not notice.
+    public void unnoticedRow(Bytes row, Bytes value) {
+        flush();
+        open = new BytesWriter().raw(HEADER_V6.toByteArray(), HEADER_V6.length()).i32(slot);
+        next(PUT_UNNOTICED).bytes(Rows.suffix(row)).bytes(value);
     }
 
     /// Adds a change, an event or a message.
@@ -81,9 +92,10 @@ public final class RowWrites {
     public static void apply(BytesReader in, Keyspace keys, KeyChanges changes) {
         slotOf(in);
         while (in.hasMore()) {
-            switch (in.below(REPORT + 1)) {
+            switch (in.below(PUT_UNNOTICED + 1)) {
                 case REMOVE -> keys.store(in.bytes(), null);
                 case PUT -> keys.store(in.bytes(), in.bytes());
+                case PUT_UNNOTICED -> keys.storeUnnoticed(in.bytes(), in.bytes());
                 default -> changes.replay(in.choice(FEEDS), in.bytes(), in.bytes());
             }
         }
@@ -96,7 +108,8 @@ public final class RowWrites {
 
     /// What follows the [#header]; null for another command.
     public static @Nullable BytesReader body(Bytes command) {
-        return after(HEADER, command);
+        BytesReader body = after(HEADER, command);
+        return body == null ? after(HEADER_V6, command) : body;
     }
 
     static @Nullable BytesReader after(Bytes header, Bytes encoded) {

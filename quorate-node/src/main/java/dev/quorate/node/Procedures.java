@@ -65,6 +65,13 @@ public final class Procedures {
         return new Procedures(formats, all);
     }
 
+    /// These and further procedures, which replace those with their names.
+    Procedures and(Procedures further) {
+        Map<String, Procedure> all = new TreeMap<>(byName);
+        all.putAll(further.byName);
+        return new Procedures(formats, all);
+    }
+
     Map<String, Procedure> byName() {
         return byName;
     }

@@ -107,7 +107,7 @@ public final class Queries {
         return with(changed -> changed.deadline = deadline);
     }
 
-    /// Only these vShards, instead of all.
+    /// Only these vShards, instead of all or those of an earlier call.
     public Queries over(VShardSet vshards) {
         if (vshards.isEmpty()) {
             throw new IllegalArgumentException("a query needs at least one vShard");

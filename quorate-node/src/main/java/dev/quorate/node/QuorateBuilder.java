@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Configures and starts a node. Replicas with the same [#cluster], [#secret] and [#founders] form
 /// one cluster, in whichever order they start. Without these three, an empty directory becomes a
@@ -19,9 +21,11 @@ import org.jspecify.annotations.Nullable;
 /// Settings of the builder override the environment, which overrides `quorate.toml`. Not
 /// thread-safe.
 public final class QuorateBuilder {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorateBuilder.class);
+
     private final Path directory;
     private final Map<String, String> settings = new TreeMap<>();
-    private StateMachineFactory machines = Services.of();
+    private @Nullable StateMachineFactory machines;
     private @Nullable Procedures procedures;
 
     QuorateBuilder(Path directory) {
@@ -63,13 +67,20 @@ public final class QuorateBuilder {
     /// Sets what the groups run, such as entities or services. Without it, the node offers only
     /// coordination.
     public QuorateBuilder machines(StateMachineFactory factory) {
+        if (machines != null && !machines.equals(factory)) {
+            LOG.warn(
+                    "Earlier machines of the node in {} are replaced: pass all entities or services"
+                            + " in one call of machines()",
+                    directory);
+        }
         machines = factory;
         return this;
     }
 
-    /// Sets the transactions and queries that clients may call: see [Quorate#register].
+    /// Adds transactions and queries that clients may call: see [Quorate#register]. Of two with one
+    /// name, the later one counts.
     public QuorateBuilder procedures(Procedures offered) {
-        procedures = offered;
+        procedures = procedures == null ? offered : procedures.and(offered);
         return this;
     }
 
@@ -99,7 +110,7 @@ public final class QuorateBuilder {
             Quorate.prepareSingle(directory);
             config = load();
         }
-        return PendingNode.begin(config, machines, procedures);
+        return PendingNode.begin(config, machines == null ? Services.of() : machines, procedures);
     }
 
     QuorateConfig load() {

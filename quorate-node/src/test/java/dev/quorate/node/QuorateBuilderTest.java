@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.message.Read;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.StartRefused;
@@ -48,6 +49,21 @@ class QuorateBuilderTest {
         for (PendingNode pending : begun) {
             pending.close();
             var _ = pending.ready().thenAccept(Quorate::close);
+        }
+    }
+
+    record First() implements Read<Integer> {}
+
+    record Second() implements Read<Integer> {}
+
+    @Test
+    void proceduresOfSeveralCallsAddUp() {
+        try (Quorate node =
+                Quorate.builder(directory.resolve("single"))
+                        .procedures(Procedures.of().query(First.class, (_, _) -> 1))
+                        .procedures(Procedures.of().query(Second.class, (_, _) -> 2))
+                        .start()) {
+            assertThat(node.remoteParts().procedures().get()).containsOnlyKeys("First", "Second");
         }
     }
 

@@ -8,6 +8,7 @@ import dev.quorate.client.core.ClientCore;
 import dev.quorate.client.core.RetriedCall;
 import dev.quorate.client.resp.RespValue;
 import dev.quorate.client.socket.ClientDriver;
+import dev.quorate.message.JsonSurrogates;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.UnknownOutcomeException;
 import java.lang.reflect.Type;
@@ -41,7 +42,7 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
     /// Refuses a text that UTF-8 would turn into another one.
     static String requireText(String text) {
         if (!UTF_8.newEncoder().canEncode(text)) {
-            throw new IllegalArgumentException("a name or key has half of a surrogate pair");
+            throw new IllegalArgumentException("a name, key or value has half of a surrogate pair");
         }
         return text;
     }
@@ -53,7 +54,8 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
                         ? constant.getDeclaringClass()
                         : message == null ? null : message.getClass();
         return new String[] {
-            type == null ? "" : type.getSimpleName(), codecs.get().encode(message)
+            type == null ? "" : type.getSimpleName(),
+            JsonSurrogates.escape(codecs.get().encode(message))
         };
     }
 

@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeResolverBuilder;
 import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
+import dev.quorate.message.JsonSurrogates;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.stream.Stream;
@@ -77,7 +78,7 @@ final class JacksonMessages implements MessageCodec {
     @Override
     public @Nullable Object decode(String json, Type type) {
         try {
-            return mapper.readValue(json, mapper.constructType(type));
+            return mapper.readValue(JsonSurrogates.unescape(json), mapper.constructType(type));
         } catch (JsonProcessingException failure) {
             throw new IllegalArgumentException(
                     "the JSON is no " + type.getTypeName() + ": " + failure.getOriginalMessage(),

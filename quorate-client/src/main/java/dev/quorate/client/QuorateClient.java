@@ -334,7 +334,7 @@ public final class QuorateClient implements Locks, AutoCloseable {
                             new SessionClaim.Spec(
                                     kind,
                                     ClientCalls.requireText(name),
-                                    value,
+                                    ClientCalls.requireText(value),
                                     0,
                                     CLAIM_DEADLINE.toNanos()))
                     .orElseThrow();
@@ -357,7 +357,12 @@ public final class QuorateClient implements Locks, AutoCloseable {
 
     private List<Member> members(SessionClaim.Kind kind, String name) {
         return calls
-                .call(ClientCommand.of(ClientCommand.Kind.PLAIN, "Q.MEMBERS", kind, name))
+                .call(
+                        ClientCommand.of(
+                                ClientCommand.Kind.PLAIN,
+                                "Q.MEMBERS",
+                                kind,
+                                ClientCalls.requireText(name)))
                 .at(1)
                 .items()
                 .stream()

@@ -1,5 +1,6 @@
 package dev.quorate.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,7 @@ import dev.quorate.message.Write;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -57,5 +59,15 @@ class MessageJsonTest {
         assertThatThrownBy(
                         () -> QuorateClient.builder("q1:1").deadline(Duration.ofHours(1)).build())
                 .hasMessageContaining("4 minutes");
+    }
+
+    @Test
+    void halfASurrogatePairSurvivesUtf8() {
+        String text = "\udc00😀\\\ud800";
+        ClientCalls calls = new ClientCalls(null, () -> codec, Duration.ofSeconds(1));
+        String sent = new String(calls.encode(text)[1].getBytes(UTF_8), UTF_8);
+
+        assertThat(codec.decode(sent, String.class)).isEqualTo(text);
+        assertThat(codec.decode("{" + sent + ":1}", Map.class)).isEqualTo(Map.of(text, 1));
     }
 }

@@ -9,7 +9,6 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a backup holds beside the rows of its vShards.
@@ -30,14 +29,22 @@ public record BackupManifest(
             new BackupManifest(
                     List.of(ExportRequest.STORE), List.of(), List.of(), SavedMetadata.NONE);
 
-    /// The formats of a cluster, from those of its machines. From version 5 on, the pieces of
-    /// tables have declarations, which earlier releases cannot load.
+    /// The formats of a cluster, from those of its machines. They name the cluster versions whose
+    /// pieces earlier releases cannot load.
     public static List<String> formatsAt(int clusterVersion, List<String> ofMachines) {
-        return ClusterFeature.TABLE_DECLARATIONS.isIn(clusterVersion)
-                        && ofMachines.stream().anyMatch(one -> one.startsWith(TABLES))
-                ? Stream.concat(ofMachines.stream(), Stream.of("tables of cluster version 5"))
-                        .toList()
-                : ofMachines;
+        List<String> formats = new ArrayList<>(ofMachines);
+        boolean hasTables = ofMachines.stream().anyMatch(one -> one.startsWith(TABLES));
+        if (hasTables && ClusterFeature.TABLE_DECLARATIONS.isIn(clusterVersion)) {
+            formats.add("tables of cluster version 5");
+        }
+        if (hasTables && ClusterFeature.COLUMN_BOUNDS.isIn(clusterVersion)) {
+            formats.add("tables of cluster version 6");
+        }
+        if (ofMachines.contains("services")
+                && ClusterFeature.ANY_TEXT_IN_STATES.isIn(clusterVersion)) {
+            formats.add("services of cluster version 6");
+        }
+        return List.copyOf(formats);
     }
 
     /// Whether the rows are those of the store; otherwise they are [PieceRows].

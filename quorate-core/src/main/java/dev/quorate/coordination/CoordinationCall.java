@@ -8,6 +8,7 @@ import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.RequestId;
+import dev.quorate.types.Unicode;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -128,20 +129,14 @@ public sealed interface CoordinationCall {
     }
 
     private static void requireName(String name) {
-        requireUnicode(new RegistryKey(name, name, "").name());
+        Unicode.require(new RegistryKey(name, name, "").name(), "a name");
     }
 
     private static void requireVersion(DescriptorId descriptor, long version) {
-        requireUnicode(descriptor.kind());
-        requireUnicode(descriptor.name());
+        Unicode.require(descriptor.kind(), "a name");
+        Unicode.require(descriptor.name(), "a name");
         if (version < 0) {
             throw new IllegalArgumentException("a version must not be negative: " + version);
-        }
-    }
-
-    private static void requireUnicode(String name) {
-        if (!Bytes.utf8(name).toUtf8().equals(name)) {
-            throw new IllegalArgumentException("a name has an unpaired surrogate: " + name);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.metadata;
 
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.Unicode;
 import java.util.List;
 
 /// A change of the sessions, claims and timed locks of clients (docs/adr/0085). Late and repeated
@@ -144,8 +145,6 @@ public sealed interface ClientChange extends RegistryChange {
                     "%s has 1 to %d characters, not %d"
                             .formatted(what, RegistryKey.TEXT_LENGTH_MAX, text.length()));
         }
-        if (!Bytes.utf8(text).toUtf8().equals(text)) {
-            throw new IllegalArgumentException(what + " has an unpaired surrogate");
-        }
+        Unicode.require(text, what);
     }
 }

@@ -4,6 +4,7 @@ import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.Unicode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -19,7 +20,8 @@ public final class Formats {
     public static final Codec<List<Bytes>> LIST = of(BytesWriter::list, BytesReader::list);
 
     /// Text in UTF-8.
-    public static final Codec<String> TEXT = of(BytesWriter::text, BytesReader::text);
+    public static final Codec<String> TEXT =
+            of((out, text) -> out.text(Unicode.require(text, "a text")), BytesReader::text);
 
     /// 64-bit numbers.
     public static final Codec<Long> LONG = of(BytesWriter::i64, BytesReader::i64);

@@ -90,6 +90,14 @@ public interface Codec<T extends @Nullable Object> {
         return this;
     }
 
+    /// The same format, which also decodes keys of maps that have half of a surrogate pair.
+    /// Releases before cluster version 6 cannot.
+    ///
+    /// @hidden
+    default Codec<T> withAnyText() {
+        return this;
+    }
+
     /// Like [#encode], but also for a value that would be decoded to a different one.
     ///
     /// @hidden

@@ -10,10 +10,18 @@ import dev.quorate.types.ClusterVersion;
 public final class DataVersion {
     private static final int STRICT = 1 << 30;
 
+    /// The state is read with [Codec#withAnyText]. Set only together with [#STRICT].
+    private static final int ANY_TEXT = 1 << 28;
+
+    private static final int FLAGS = STRICT | ANY_TEXT;
+
     private DataVersion() {}
 
     /// The field for a new command that needs a version of its service.
     public static int of(int serviceVersion, int clusterVersion) {
+        if (ClusterFeature.ANY_TEXT_IN_STATES.isIn(clusterVersion)) {
+            return serviceVersion | FLAGS;
+        }
         if (ClusterFeature.STRICT_SERVICE_DATA.isIn(clusterVersion)) {
             return serviceVersion | STRICT;
         }
@@ -34,19 +42,23 @@ public final class DataVersion {
         return (field & STRICT) != 0;
     }
 
+    static boolean hasAnyText(int field) {
+        return (field & ANY_TEXT) != 0;
+    }
+
     static int serviceVersion(int field) {
-        return field & ~STRICT;
+        return field & ~FLAGS;
     }
 
     static int clusterVersion(int field) {
         if (isStrict(field)) {
-            return ClusterVersion.V5;
+            return hasAnyText(field) ? ClusterVersion.V6 : ClusterVersion.V5;
         }
         return field == ServiceRequest.UNVERSIONED ? ClusterVersion.V1 : ClusterVersion.V4;
     }
 
     /// The field of data that depends on both.
     static int merge(int one, int other) {
-        return Math.max(serviceVersion(one), serviceVersion(other)) | ((one | other) & STRICT);
+        return Math.max(serviceVersion(one), serviceVersion(other)) | ((one | other) & FLAGS);
     }
 }

@@ -456,6 +456,8 @@ final class HostedService {
             if (DataVersion.isStrict(needed)) {
                 timer.reset(); // until now it has depended on when this replica was loaded
             }
+        } else if (DataVersion.hasAnyText(needed) && !DataVersion.hasAnyText(version)) {
+            state = state.in(needed);
         }
         version = DataVersion.merge(version, needed);
     }

@@ -1,6 +1,7 @@
 package dev.quorate.service;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Unicode;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,7 @@ public final class Service<C, Q extends @Nullable Object, A extends @Nullable Ob
                     String name,
                     Supplier<? extends ServiceState<C, Q, A, S>> state,
                     Codecs<C, Q, A, S> codecs) {
-        int length = Bytes.utf8(name).length();
+        int length = Bytes.utf8(Unicode.require(name, "the name of a service")).length();
         if (length == 0 || length > NAME_BYTES_MAX) {
             throw new IllegalArgumentException(
                     "the name of a service has 1 to %d bytes; \"%s\" has %d"
@@ -66,7 +67,7 @@ public final class Service<C, Q extends @Nullable Object, A extends @Nullable Ob
                 codecs.command(),
                 codecs.query(),
                 codecs.answer(),
-                () -> new TypedState<>(name, state.get(), codecs, state));
+                () -> new TypedState<>(name, state.get(), codecs, state, _ -> {}));
     }
 
     /// The name.

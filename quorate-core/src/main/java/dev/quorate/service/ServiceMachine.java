@@ -58,7 +58,10 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader, S
 
     /// Replaces all state by empty states.
     private void begin() {
-        hosted.forEach(service -> services.put(service.name(), service.create()));
+        for (Service<?, ?, ?> service : hosted) {
+            var state = service.newState().reportingTo((event, cause) -> code.accept(event, cause));
+            services.put(service.name(), new HostedService(state));
+        }
         others.clear();
         unmeasuredBytes = Integer.MAX_VALUE;
         remembered.clear();

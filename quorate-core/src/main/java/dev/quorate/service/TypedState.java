@@ -9,6 +9,7 @@ import dev.quorate.types.Hash64;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,16 +18,28 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param name of the service, for messages
 /// @param factory creates an empty state
+/// @param onShared reports such an object; the state is saved all the same
 record TypedState<
         C, Q extends @Nullable Object, A extends @Nullable Object, S extends @Nullable Object>(
         String name,
         ServiceState<C, Q, A, S> state,
         Service.Codecs<C, Q, A, S> codecs,
-        Supplier<? extends ServiceState<C, Q, A, S>> factory) {
+        Supplier<? extends ServiceState<C, Q, A, S>> factory,
+        Consumer<SharedMutableObject> onShared) {
 
     /// A new instance of the same service.
     TypedState<C, Q, A, S> empty() {
-        return new TypedState<>(name, factory.get(), codecs, factory);
+        return new TypedState<>(name, factory.get(), codecs, factory, _ -> {});
+    }
+
+    /// The same instance, whose saves report shared objects.
+    TypedState<C, Q, A, S> reportingTo(BiConsumer<String, Throwable> reports) {
+        return new TypedState<>(
+                name,
+                state,
+                codecs,
+                factory,
+                shared -> reports.accept("State of " + place() + " may change at a load", shared));
     }
 
     /// The same instance, with the format of states that a [DataVersion] demands.
@@ -39,8 +52,11 @@ record TypedState<
                                 codecs.command(),
                                 codecs.query(),
                                 codecs.answer(),
-                                codecs.state().strict()),
-                        factory)
+                                DataVersion.hasAnyText(version)
+                                        ? codecs.state().strict().withAnyText()
+                                        : codecs.state().strict()),
+                        factory,
+                        onShared)
                 : this;
     }
 
@@ -154,6 +170,9 @@ record TypedState<
         try {
             codecs.state().encodeTo(part(key), spool);
             return spool;
+        } catch (SharedMutableObject shared) {
+            onShared.accept(shared);
+            return spool;
         } catch (Throwable failure) {
             spool.close();
             throw failure;
@@ -204,6 +223,8 @@ record TypedState<
                                     }
                                 });
             }
+        } catch (SharedMutableObject shared) {
+            onShared.accept(shared);
         } catch (RuntimeException failure) {
             if (count[0] <= bytesMax) {
                 throw failure;
@@ -335,7 +356,16 @@ record TypedState<
     }
 
     Bytes save(String key) {
-        return codecs.state().encode(movable().save(key));
+        return encode(codecs.state(), movable().save(key));
+    }
+
+    private Bytes encode(Codec<S> codec, S saved) {
+        try {
+            return codec.encode(saved);
+        } catch (SharedMutableObject shared) {
+            onShared.accept(shared);
+            return codec.encodeUnchecked(saved);
+        }
     }
 
     /// The state of a key for another group.
@@ -345,7 +375,7 @@ record TypedState<
     Bytes export(String key, boolean isLegacy) {
         try {
             Codec<S> codec = isLegacy ? codecs.state().legacy() : codecs.state();
-            Bytes saved = codec.encode(movable().save(key));
+            Bytes saved = encode(codec, movable().save(key));
             TypedState<C, Q, A, S> trial = empty();
             trial.replace(key, saved);
             trial.requireEqual(key, saved, codec.encodeUnchecked(trial.movable().save(key)));

@@ -1,6 +1,7 @@
 package dev.quorate.service;
 
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.boundary.UserCode;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class WorkingKey {
     private final Service<?, ?, ?> service;
     private final String key;
+    private final UserCode code;
     private final KeyFetch.Fetched fetched;
     private final List<Step> steps = new ArrayList<>();
     // the state after the first `baseSteps` steps
@@ -29,6 +31,12 @@ public final class WorkingKey {
     ///
     /// @throws UnknownCommand if the key cannot be copied to this node
     public WorkingKey(Service<?, ?, ?> service, String key, Bytes reply) {
+        this(service, key, reply, UserCode.UNREPORTED);
+    }
+
+    /// The same, and reports a [SharedMutableObject] that commands leave in the copy.
+    public WorkingKey(Service<?, ?, ?> service, String key, Bytes reply, UserCode code) {
+        this.code = code;
         this.service = service;
         this.key = key;
         fetched =
@@ -119,7 +127,8 @@ public final class WorkingKey {
 
     private TypedState<?, ?, ?, ?> state() {
         if (state == null) {
-            TypedState<?, ?, ?, ?> built = service.newState().in(fetched.version());
+            TypedState<?, ?, ?, ?> built =
+                    service.newState().reportingTo(code).in(fetched.version());
             built.replace(key, base);
             if (baseSteps < steps.size()) {
                 for (Step step : steps.subList(baseSteps, steps.size())) {

@@ -136,7 +136,12 @@ public enum ClusterFeature {
     /// An archive of immutable segments, buckets and encryption for backups, and the change feed.
     /// Before, unarchived changes may take an eighth of the heap. The upgrade from version 4 makes
     /// no hole.
-    ARCHIVE_SEGMENTS(ClusterVersion.V5);
+    ARCHIVE_SEGMENTS(ClusterVersion.V5),
+    /// A lower bound for each column of a table. Before, a table keeps only its highest bound.
+    COLUMN_BOUNDS(ClusterVersion.V6),
+    /// States of services whose maps have keys with half of a surrogate pair. Before, they cannot
+    /// be saved.
+    ANY_TEXT_IN_STATES(ClusterVersion.V6);
 
     private final int since;
 

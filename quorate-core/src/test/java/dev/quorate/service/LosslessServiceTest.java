@@ -52,6 +52,24 @@ class LosslessServiceTest {
         }
     }
 
+    /// Here a 7 stands for half of a surrogate pair.
+    private record SevenAsAnyText<T>(Codec<T> plain) implements Codec<T> {
+        @Override
+        public Bytes encode(T value) {
+            return plain.encode(value);
+        }
+
+        @Override
+        public T decode(Bytes encoded) {
+            return new WithoutSeven<>(plain, true).decode(encoded);
+        }
+
+        @Override
+        public Codec<T> withAnyText() {
+            return plain;
+        }
+    }
+
     private static final class Forgetful extends Counters {
         @Override
         public void load(Map<String, Long> saved) {
@@ -140,5 +158,26 @@ class LosslessServiceTest {
         for (Runnable transfer : transfers(after(OLDER, command), OLDER)) {
             assertThatCode(transfer::run).doesNotThrowAnyException();
         }
+    }
+
+    @Test
+    void aStateIsReadWithAnyTextFromItsFirstCommandOfVersionSixOn() {
+        var service =
+                Service.of(
+                        "a",
+                        Counters::new,
+                        new Service.Codecs<>(
+                                Counters.NUMBER,
+                                Counters.NUMBER,
+                                Counters.NUMBER,
+                                new SevenAsAnyText<>(Counters.TABLE)));
+        Bytes older = command(7, ClusterVersion.V5);
+        Bytes newer = command(0, ClusterVersion.V6);
+
+        assertThat(Services.of(service).versionOf(newer)).isEqualTo(ClusterVersion.V6);
+        assertThat(transfers(after(service, older), service))
+                .allSatisfy(transfer -> assertThatThrownBy(transfer::run));
+        assertThat(transfers(after(service, older, newer), service))
+                .allSatisfy(transfer -> assertThatCode(transfer::run).doesNotThrowAnyException());
     }
 }

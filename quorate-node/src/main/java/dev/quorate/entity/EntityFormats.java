@@ -41,7 +41,7 @@ public final class EntityFormats {
     /// The format of the replies to a class of messages.
     public StoredType reply(Class<?> message, String what, int bytesMax) {
         JavaType[] declared = typeOf(message).findTypeParameters(Message.class);
-        return StoredType.of(what, codec(declared[0], what), bytesMax);
+        return StoredType.of(what, codec(declared[0], what).withAnyText(), bytesMax);
     }
 
     /// The format of a value that is only reported, such as the reason of a refusal.

@@ -2,6 +2,7 @@ package dev.quorate.entity;
 
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Limits;
+import dev.quorate.types.Unicode;
 
 /// The limits of entities. They count bytes, and never time, so all replicas agree (rule K5).
 public final class EntityLimits {
@@ -50,7 +51,7 @@ public final class EntityLimits {
     /// @hidden
     public static Bytes requireKey(String key, String what) {
         Bytes encoded = require(Bytes.utf8(key), KEY_BYTES, what);
-        if (!encoded.toUtf8().equals(key)) {
+        if (!Unicode.isValid(key)) {
             throw new EntityException(
                     EntityException.Kind.UNSTORABLE,
                     what + " has half of a surrogate pair: use valid Unicode");

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 ///   return as an `Integer`.
 /// - A command or state that would load differently is refused: a subclass behind a declared class,
 ///   a list with two getters, or a getter that changes its field's value.
+/// - A mutable object or collection in two places of a state loads as two. The save succeeds, and
+///   `health` reports it. Save it once, make it immutable, or use `@JsonIdentityInfo`.
 ///
 /// An unknown field that is not null, 0, false or empty stops the replica if it is in a command or
 /// in a saved, moved or restored state, and rejects a transaction that uses its key. It is ignored
@@ -88,7 +90,8 @@ public final class Json {
                 new Service.Codecs<>(
                         formats.codec(Use.REQUEST, types[0], "the commands of service " + name),
                         formats.codec(Use.REQUEST, types[1], "the queries of service " + name),
-                        formats.codec(Use.REPLY, types[2], "the answers of service " + name),
+                        formats.<A>codec(Use.REPLY, types[2], "the answers of service " + name)
+                                .withAnyText(),
                         formats.codec(Use.STATE, types[3], "the state of service " + name)));
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.node;
 import dev.quorate.entity.Entity;
 import dev.quorate.message.Message;
 import dev.quorate.service.Service;
+import dev.quorate.types.Unicode;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,7 @@ public interface Transaction {
 
     /// Like [#write(byte[], byte[])], with a key in UTF-8.
     default void write(String key, byte[] command) {
-        write(key.getBytes(StandardCharsets.UTF_8), command);
+        write(Unicode.require(key, "a key").getBytes(StandardCharsets.UTF_8), command);
     }
 
     /// Queries a key; sees the earlier writes of this transaction.
@@ -64,6 +65,6 @@ public interface Transaction {
 
     /// Like [#query(byte[], byte[])], with a key in UTF-8.
     default byte[] query(String key, byte[] query) {
-        return query(key.getBytes(StandardCharsets.UTF_8), query);
+        return query(Unicode.require(key, "a key").getBytes(StandardCharsets.UTF_8), query);
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.node.call.TransactionCalls;
 import dev.quorate.service.Codec;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.SlotSet;
+import dev.quorate.types.Unicode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -162,7 +163,8 @@ public final class TransactionClient {
 
     private static List<byte[]> utf8(List<String> keys) {
         List<byte[]> encoded = new ArrayList<>(keys.size());
-        keys.forEach(key -> encoded.add(key.getBytes(StandardCharsets.UTF_8)));
+        keys.forEach(
+                key -> encoded.add(Unicode.require(key, "a key").getBytes(StandardCharsets.UTF_8)));
         return encoded;
     }
 }

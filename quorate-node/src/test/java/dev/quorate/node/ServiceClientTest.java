@@ -28,7 +28,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +122,55 @@ class ServiceClientTest {
                 assertThatThrownBy(() -> watch.ended().get())
                         .hasCauseInstanceOf(CompactedException.class);
             }
+        }
+    }
+
+    @Test
+    void noCallTurnsHalfASurrogatePairIntoAnotherText() {
+        String half = "s\ud800";
+        try (Quorate node = Quorate.startSingle(directory, Services.of(Stock.SERVICE))) {
+            ServiceClient<Stock.Change, Integer, Integer> stock = node.service(Stock.SERVICE);
+            List<ThrowingCallable> calls =
+                    List.of(
+                            () -> stock.write(half, new Delivered(1)),
+                            () -> stock.read(half, 0),
+                            () -> stock.watch(half, 0, _ -> {}),
+                            () -> node.transact(List.of(half), _ -> 1),
+                            () ->
+                                    node.transact(
+                                            List.of("k"), tx -> tx.read(Stock.SERVICE, half, 0)),
+                            () -> node.snapshot(view -> view.read(Stock.SERVICE, half, 0)),
+                            () -> node.settings().set(half, "v"),
+                            () -> node.settings().set("name", half),
+                            () -> node.settings().replace("name", "", half),
+                            () -> node.coordination().lock(half),
+                            () -> node.coordination().campaign("election", half),
+                            () -> node.coordination().announce("service", half),
+                            () -> node.sequences().next(half),
+                            () -> Json.service(half, Stock::new));
+
+            assertThat(calls)
+                    .allSatisfy(call ->
+                            assertThatThrownBy(call)
+                                    .isInstanceOf(IllegalArgumentException.class)
+                                    .hasMessageContaining("surrogate"));
+            assertThat(stock.write("s?", new Delivered(1))).isOne();
+        }
+    }
+
+    @Test
+    void pollingCreatesALimitedNumberOfFutures() {
+        try (Quorate node = Quorate.startSingle(directory, Services.of(Stock.SERVICE));
+                var candidate = node.coordination().campaign("election", "");
+                var subscription = node.settings().listen("name", (_, _) -> {});
+                Watch watch = node.service(Stock.SERVICE).watch("pen", 0, _ -> {})) {
+            List<Supplier<CompletableFuture<?>>> accessors =
+                    List.of(node::ended, candidate::lost, subscription::ended, watch::ended);
+
+            assertThat(accessors)
+                    .allSatisfy(accessor ->
+                            assertThat(Stream.generate(accessor).limit(20_000).distinct().count())
+                                    .isLessThan(2_000));
         }
     }
 

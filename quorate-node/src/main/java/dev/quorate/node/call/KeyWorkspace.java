@@ -50,15 +50,15 @@ final class KeyWorkspace implements Workspace {
     }
 
     /// Locks and copies a key on first use.
-    WorkingKey copyOf(Service<?, ?, ?> service, String key) {
+    WorkingKey copyOf(Service<?, ?, ?> service, String key, UserCode code) {
         return keys.computeIfAbsent(
                 new Name(service.name(), key),
                 name ->
                         new WorkingKey(
                                 service,
                                 key,
-                                access.read(
-                                        name.slot(), WorkingKey.fetching(service.name(), key))));
+                                access.read(name.slot(), WorkingKey.fetching(service.name(), key)),
+                                code));
     }
 
     Bytes apply(WorkingKey copy, Bytes command, int version) {

@@ -13,6 +13,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.SlotSet;
+import dev.quorate.types.Unicode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,7 +127,8 @@ public final class OpenSnapshot implements ClusterSnapshot {
                         .encode(version);
         SlotSet slots =
                 what == SnapshotQuery.Scope.KEY
-                        ? SlotSet.ofKey(key.getBytes(StandardCharsets.UTF_8))
+                        ? SlotSet.ofKey(
+                                Unicode.require(key, "a key").getBytes(StandardCharsets.UTF_8))
                         : SlotSet.ALL;
         return ask(slots, new SnapshotQuery(what, request).encode());
     }

@@ -20,6 +20,7 @@ import dev.quorate.service.WorkingKey;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.Unicode;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -152,6 +153,7 @@ final class OpenTransaction implements Transaction {
     private <C, Q extends @Nullable Object, A extends @Nullable Object> A use(
             Service<C, Q, A> service, String key, Function<WorkingKey, Bytes> request) {
         scope.requireInside();
+        Unicode.require(key, "a key");
         if (node.entities() != null) {
             throw new IllegalStateException(EntityHost.NO_SERVICES);
         }
@@ -165,7 +167,7 @@ final class OpenTransaction implements Transaction {
         usedServices.add(service.name());
         Bytes answer;
         try {
-            answer = request.apply(workspace.copyOf(service, key));
+            answer = request.apply(workspace.copyOf(service, key, node.code()));
         } catch (CommandRefused refused) {
             throw BodyScope.refusal(refused);
         } catch (NotYet _) {

@@ -10,6 +10,7 @@ import dev.quorate.service.Service;
 import dev.quorate.service.ServiceRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.Unicode;
 import dev.quorate.types.VShardId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -29,7 +30,7 @@ public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable
         @Nullable BudgetGate budget) {
     /// The vShard of a key.
     public static VShardId vshardOf(String key) {
-        return KeySlot.vshardOf(key.getBytes(StandardCharsets.UTF_8));
+        return KeySlot.vshardOf(Unicode.require(key, "a key").getBytes(StandardCharsets.UTF_8));
     }
 
     /// Sends a command.
@@ -72,7 +73,8 @@ public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable
             throw new IllegalArgumentException(
                     "the command cannot be decoded again: " + malformed.getMessage(), malformed);
         }
-        return new ServiceRequest(service.name(), key, payload).encode(field);
+        return new ServiceRequest(service.name(), Unicode.require(key, "a key"), payload)
+                .encode(field);
     }
 
     /// Sends a query.

@@ -7,6 +7,7 @@ import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Unicode;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -132,7 +133,9 @@ public final class Coordination implements Locks, AutoCloseable {
     }
 
     private CallHandle enlist(String kind, String name, String content) {
-        return metadata.call(new CoordinationCall.Enlist(kind, name, Bytes.utf8(content)));
+        return metadata.call(
+                new CoordinationCall.Enlist(
+                        kind, name, Bytes.utf8(Unicode.require(content, "the value"))));
     }
 
     /// Releases everything that this node holds, and ends waiting calls. Called when the node

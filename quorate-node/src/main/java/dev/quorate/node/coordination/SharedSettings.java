@@ -16,6 +16,7 @@ import dev.quorate.node.UnknownException;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.Unicode;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -85,6 +86,7 @@ public final class SharedSettings {
     /// @throws RejectedException if the value is not allowed, or there are too many settings
     /// @throws UnknownException if group 0 does not answer in time
     public void set(String name, String value) {
+        requireUnicode(name, value);
         MetadataClient call = metadata.forOneCall();
         makeRoom(call, name);
         SetClusterSetting change = new SetClusterSetting(name, value);
@@ -114,6 +116,11 @@ public final class SharedSettings {
                         change));
     }
 
+    private static void requireUnicode(String name, String value) {
+        Unicode.require(name, "the name of a setting");
+        Unicode.require(value, "the value of a setting");
+    }
+
     private static RegistryKey keyOf(String name) {
         return new RegistryKey(Leftovers.SETTING, name, "");
     }
@@ -137,6 +144,7 @@ public final class SharedSettings {
     /// @throws RejectedException as for [#set]
     /// @throws UnknownException if group 0 does not answer in time
     public boolean replace(String name, String before, String after) {
+        requireUnicode(name, after);
         return replace(metadata.forOneCall(), name, before, after);
     }
 

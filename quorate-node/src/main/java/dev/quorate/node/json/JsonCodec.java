@@ -2,12 +2,14 @@ package dev.quorate.node.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.api.StateMachine.SnapshotReader;
 import dev.quorate.api.StateMachine.SnapshotWriter;
+import dev.quorate.message.JsonSurrogates;
 import dev.quorate.service.Codec;
 import dev.quorate.service.UnknownField;
 import dev.quorate.types.Bytes;
@@ -39,6 +41,9 @@ record JsonCodec<T extends @Nullable Object>(
         implements Codec<T> {
     /// An attribute of readers that need neither their source nor a table of names of their own.
     static final Object FIXED_NAMES = new Object();
+
+    /// An attribute of the readers of [#withAnyText].
+    private static final Object ANY_TEXT = new Object();
 
     /// How the type relates to those of other versions of the program.
     ///
@@ -150,6 +155,19 @@ record JsonCodec<T extends @Nullable Object>(
     }
 
     private T decodeAfter(IOException failure, Supplier<Bytes> encoded) {
+        if (reader.getAttributes().getAttribute(ANY_TEXT) == null
+                || !(ClassUtil.getRootCause(failure) instanceof JsonParseException)) {
+            return fallBack(failure, encoded);
+        }
+        String json = JsonSurrogates.unescape(encoded.get().toUtf8());
+        try {
+            return readerOf(at -> at < json.length() ? json.charAt((int) at) : -1).readValue(json);
+        } catch (IOException again) {
+            return fallBack(again, encoded);
+        }
+    }
+
+    private T fallBack(IOException failure, Supplier<Bytes> encoded) {
         if (ClassUtil.getRootCause(failure) instanceof UnknownField unknown) {
             throw unknown;
         }
@@ -204,6 +222,19 @@ record JsonCodec<T extends @Nullable Object>(
     }
 
     @Override
+    public Codec<T> withAnyText() {
+        return new JsonCodec<T>(
+                reader.withAttribute(ANY_TEXT, true),
+                writer,
+                evolution,
+                older,
+                stricter,
+                marks,
+                values,
+                fallback);
+    }
+
+    @Override
     public Codec<T> deterministic() {
         return new JsonCodec<T>(
                 reader,
@@ -212,7 +243,7 @@ record JsonCodec<T extends @Nullable Object>(
                 null,
                 null,
                 marks,
-                values,
+                values == null ? null : values.allowingShared(),
                 fallback);
     }
 }

@@ -96,7 +96,8 @@ public final class JsonFormats {
                         new SinceVersions(mapper, check.version()),
                         use == Use.STATE ? check.retiredFields() : check.writtenFields(),
                         writer(content, type));
-        ValueCheck values = check.hasBeans() ? new ValueCheck(mapper) : null;
+        ValueCheck values =
+                ValueCheck.of(mapper, check.hasBeans(), /* findsShared= */ use == Use.STATE);
         if (use == Use.ROW) {
             return rowCodec(mapper, content, type, check, versions);
         }
@@ -154,7 +155,7 @@ public final class JsonFormats {
                                 SortingWriter.declaresOrder(type)
                                         ? SortingWriter.Scope.PROPERTIES
                                         : SortingWriter.Scope.ALL);
-        ValueCheck values = check.hasBeans() ? new ValueCheck(plain) : null;
+        ValueCheck values = ValueCheck.of(plain, check.hasBeans(), /* findsShared= */ false);
         Function<ObjectMapper, ObjectReader> readers =
                 mapper ->
                         check.hasFixedNames()

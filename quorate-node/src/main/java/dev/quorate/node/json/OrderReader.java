@@ -1,6 +1,8 @@
 package dev.quorate.node.json;
 
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.json.ReaderBasedJsonParser;
 import com.fasterxml.jackson.core.json.UTF8StreamJsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
@@ -47,10 +49,11 @@ final class OrderReader extends DelegatingDeserializer {
     @Override
     public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
         Object empty = null;
-        if (in instanceof UTF8StreamJsonParser
+        if ((in instanceof UTF8StreamJsonParser || in instanceof ReaderBasedJsonParser)
                 && in.currentToken().isStructStart()
                 && context.getAttribute(SOURCE) instanceof LongToIntFunction source) {
-            long next = in.currentTokenLocation().getByteOffset() + 1;
+            JsonLocation start = in.currentTokenLocation();
+            long next = Math.max(start.getByteOffset(), start.getCharOffset()) + 1;
             Ordering ordering = Ordering.ofMark((byte) source.applyAsInt(next));
             empty = Map.class.isAssignableFrom(declared) ? map(ordering) : collection(ordering);
         }

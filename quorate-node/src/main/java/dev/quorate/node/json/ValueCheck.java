@@ -17,9 +17,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,12 +29,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Refuses values that would be decoded to different ones, although [TypeCheck] accepts their type:
 /// an undeclared subclass, a list with two getters, and a getter that changes its field's value. A
-/// suspect object is encoded and decoded alone, and refused only if it then differs. Thread-safe.
+/// suspect object is encoded and decoded alone, and refused only if it then differs. In states it
+/// also finds mutable objects that are in two places. Thread-safe.
 final class ValueCheck {
     /// @param field null unless the getter has a scalar field of its name and type
     /// @param isFilled whether the reader adds to the collection that the getter returns
     private record CheckedProperty(
             String name,
+            String place,
             AnnotatedMember getter,
             @Nullable AnnotatedMember field,
             boolean isFilled) {}
@@ -44,7 +44,11 @@ final class ValueCheck {
     /// @param isTagged whether the JSON names the class of a value
     /// @param hasIds whether objects may form cycles
     private record CheckedBean(
-            boolean isBean, boolean isTagged, boolean hasIds, List<CheckedProperty> properties) {}
+            boolean isBean,
+            boolean isTagged,
+            boolean hasIds,
+            boolean isMutable,
+            List<CheckedProperty> properties) {}
 
     /// Properties with these annotations are not written as their type suggests, and not checked.
     private static final List<Class<?>> CUSTOM =
@@ -56,52 +60,75 @@ final class ValueCheck {
                     JsonIgnoreProperties.class);
 
     private final ObjectMapper mapper;
+    private final boolean hasBeans;
+    private final boolean findsShared;
     private final Map<JavaType, CheckedBean> beans = new ConcurrentHashMap<>();
 
-    ValueCheck(ObjectMapper mapper) {
+    /// @param hasBeans false for plain records, which are never refused
+    private ValueCheck(ObjectMapper mapper, boolean hasBeans, boolean findsShared) {
         this.mapper = mapper;
+        this.hasBeans = hasBeans;
+        this.findsShared = findsShared;
+    }
+
+    /// Null if there is nothing to check.
+    static @Nullable ValueCheck of(ObjectMapper mapper, boolean hasBeans, boolean findsShared) {
+        return hasBeans || findsShared ? new ValueCheck(mapper, hasBeans, findsShared) : null;
+    }
+
+    /// The check for values that are decoded anew for each command, so that all replicas see the
+    /// same objects.
+    @Nullable ValueCheck allowingShared() {
+        return of(mapper, hasBeans, /* findsShared= */ false);
     }
 
     /// @throws IOException with the first part of the value that would change
     void check(@Nullable Object value, JavaType type) throws IOException {
-        visit(value, type, Collections.newSetFromMap(new IdentityHashMap<>()));
+        SeenObjects seen = new SeenObjects(findsShared);
+        visit(value, type, "the state", seen);
+        seen.requireUnshared();
     }
 
-    private void visit(@Nullable Object value, JavaType type, Set<Object> seen) throws IOException {
+    private void visit(@Nullable Object value, JavaType type, String place, SeenObjects seen)
+            throws IOException {
         if (value == null || isScalar(type)) {
             return;
         }
+        seen.addIfContainer(value, place);
         JavaType content = type.getContentType();
         if (content == null) {
-            visitBean(value, type, seen);
+            visitBean(value, type, place, seen);
             return;
         }
         switch (value) {
             case Map<?, ?> map -> {
-                visitAll(map.keySet(), type.getKeyType(), seen);
-                visitAll(map.values(), content, seen);
+                visitAll(map.keySet(), type.getKeyType(), place, seen);
+                visitAll(map.values(), content, place, seen);
             }
-            case Collection<?> elements -> visitAll(elements, content, seen);
-            case Object[] elements -> visitAll(Arrays.asList(elements), content, seen);
-            case Optional<?> optional -> visit(optional.orElse(null), content, seen);
-            case AtomicReference<?> reference -> visit(reference.get(), content, seen);
+            case Collection<?> elements -> visitAll(elements, content, place, seen);
+            case Object[] elements -> visitAll(Arrays.asList(elements), content, place, seen);
+            case Optional<?> optional -> visit(optional.orElse(null), content, place, seen);
+            case AtomicReference<?> reference -> visit(reference.get(), content, place, seen);
             default -> {}
         }
     }
 
-    private void visitAll(Collection<?> values, JavaType type, Set<Object> seen)
+    private void visitAll(Collection<?> values, JavaType type, String place, SeenObjects seen)
             throws IOException {
         if (!isScalar(type)) {
             for (Object value : values) {
-                visit(value, type, seen);
+                visit(value, type, place, seen);
             }
         }
     }
 
-    private void visitBean(Object value, JavaType declared, Set<Object> seen) throws IOException {
+    private void visitBean(Object value, JavaType declared, String place, SeenObjects seen)
+            throws IOException {
         CheckedBean bean = beanOf(declared);
         if (!declared.hasRawClass(value.getClass()) && (bean.isTagged() || bean.isBean())) {
-            if (!bean.isTagged() && reloaded(value, declared).getClass() != value.getClass()) {
+            if (hasBeans
+                    && !bean.isTagged()
+                    && reloaded(value, declared).getClass() != value.getClass()) {
                 throw new IOException(
                         "%s would load as its declared class %s; declare a sealed type, or add @JsonTypeInfo"
                                 .formatted(value.getClass().getName(), declared.toCanonical()));
@@ -114,8 +141,11 @@ final class ValueCheck {
                                             value.getClass(),
                                             /* relaxedCompatibilityCheck= */ true));
         }
-        if (bean.hasIds() && !seen.add(value)) {
+        if (bean.hasIds() && !seen.addIdentified(value)) {
             return;
+        }
+        if (bean.isMutable()) {
+            seen.addMutable(value, place);
         }
         for (CheckedProperty property : bean.properties()) {
             Object content = property.getter().getValue(value);
@@ -140,7 +170,7 @@ final class ValueCheck {
                         property,
                         "another property has the same collection; add @JsonIgnore to this getter");
             }
-            visit(content, property.getter().getType(), seen);
+            visit(content, property.getter().getType(), property.place(), seen);
         }
     }
 
@@ -182,7 +212,7 @@ final class ValueCheck {
         boolean isTagged = mapper.getDeserializationConfig().findTypeDeserializer(type) != null;
         // for an abstract type, the application has chosen the class that is read
         if (reader == null || writer == null || type.isAbstract()) {
-            return new CheckedBean(false, isTagged, false, List.of());
+            return new CheckedBean(false, isTagged, false, false, List.of());
         }
         Set<String> written = new HashSet<>();
         writer.properties().forEachRemaining(property -> written.add(property.getName()));
@@ -193,6 +223,7 @@ final class ValueCheck {
             var setter = reader.findProperty(property.getName());
             if (getter == null
                     || setter == null
+                    || (!hasBeans && isScalar(getter.getType()))
                     || !written.contains(property.getName())
                     || CUSTOM.stream().anyMatch(getter::hasAnnotation)) {
                 continue;
@@ -210,11 +241,17 @@ final class ValueCheck {
             properties.add(
                     new CheckedProperty(
                             property.getName(),
+                            type.getRawClass().getSimpleName() + "." + property.getName(),
                             getter,
                             scalar,
-                            setter instanceof SetterlessProperty));
+                            hasBeans && setter instanceof SetterlessProperty));
         }
-        return new CheckedBean(true, isTagged, writer.usesObjectId(), properties);
+        return new CheckedBean(
+                true,
+                isTagged,
+                writer.usesObjectId(),
+                SeenObjects.isAssignable(type.getRawClass()),
+                properties);
     }
 
     private static boolean isScalar(JavaType type) {

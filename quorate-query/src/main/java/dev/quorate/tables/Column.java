@@ -200,14 +200,7 @@ public record Column(String name, ValueType type, int size, Search search) {
     }
 
     private void checkText(String text) {
-        for (int at = 0; at < text.length(); at += Character.charCount(text.codePointAt(at))) {
-            if (Character.isSurrogate(text.charAt(at))
-                    && Character.isBmpCodePoint(text.codePointAt(at))) {
-                throw invalid(
-                        InvalidInput.Problem.WRONG_TYPE,
-                        "the text has half of a surrogate pair, which UTF-8 cannot store");
-            }
-        }
+        InvalidInput.requireUnicode(name, text);
         if (search == Search.NONE
                 && text.length() > STRING_BYTES_MAX / 3
                 && Bytes.utf8(text).length() > STRING_BYTES_MAX) {

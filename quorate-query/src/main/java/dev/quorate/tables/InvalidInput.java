@@ -1,5 +1,7 @@
 package dev.quorate.tables;
 
+import dev.quorate.types.Unicode;
+
 /// A row, table or query is invalid. It is thrown before anything is sent, so nothing is written.
 public final class InvalidInput extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
@@ -67,5 +69,17 @@ public final class InvalidInput extends IllegalArgumentException {
         return value == Math.rint(value) && Math.abs(value) < 1e15
                 ? Long.toString((long) value)
                 : Double.toString(value);
+    }
+
+    /// Refuses a text that UTF-8 would turn into another one.
+    ///
+    /// @hidden
+    public static void requireUnicode(String name, String text) {
+        if (!Unicode.isValid(text)) {
+            throw new InvalidInput(
+                    Problem.WRONG_TYPE,
+                    name,
+                    "the text has half of a surrogate pair, which UTF-8 cannot store");
+        }
     }
 }

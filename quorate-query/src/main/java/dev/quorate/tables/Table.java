@@ -82,6 +82,7 @@ public record Table(String name, List<Column> columns, String placement) {
 
     /// Checks the name of a table or a column.
     public static void requireName(String name) {
+        InvalidInput.requireUnicode(name, name);
         if (name.isEmpty()
                 || name.length() > NAME_LENGTH_MAX
                 || name.chars().anyMatch(one -> one <= ' ')) {

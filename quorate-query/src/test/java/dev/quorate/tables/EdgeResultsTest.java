@@ -19,6 +19,7 @@ import dev.quorate.tables.search.Vectors;
 import dev.quorate.tables.series.TimeSeries;
 import dev.quorate.tables.store.TableClient;
 import dev.quorate.tables.store.WriteFailed;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -355,5 +356,17 @@ class EdgeResultsTest {
                     .hasMessage("_key: it must not be null");
         }
         assertThat(table.row("k", (Object[]) null).get("n")).isNull();
+    }
+
+    @Test
+    void equalDecimalsFormOneGroupWithTheLargestScale() {
+        Table table = Table.of("scales", Column.decimal("a", 1), Column.decimal("b", 3));
+        client.put(table, table.row("k", new BigDecimal("10.5"), new BigDecimal("10.5")));
+        Relation a = Relation.of(table).select("a");
+        Relation b = Relation.of(table).select("b");
+
+        for (Relation both : List.of(a.union(b), b.union(a))) {
+            assertThat(both.distinct().single(all).values().get(0)).hasToString("10.500");
+        }
     }
 }

@@ -60,6 +60,8 @@ class InputTest {
                 "d",
                 () -> TABLE.row("k", null, 1, new BigDecimal("0.125"), ""));
         refused(InvalidInput.Problem.WRONG_TYPE, "s", () -> TABLE.row("k", null, 1, 1, "\ud83d"));
+        refused(InvalidInput.Problem.WRONG_TYPE, "constant", () -> Expr.constant("\ud83d"));
+        refused(InvalidInput.Problem.WRONG_TYPE, "t\ud83d", () -> Table.of("t\ud83d"));
         refused(
                 InvalidInput.Problem.INVALID_NAME,
                 "s",

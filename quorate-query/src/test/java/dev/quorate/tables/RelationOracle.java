@@ -269,9 +269,7 @@ final class RelationOracle implements AutoCloseable {
         if (value instanceof Double number) {
             return BigDecimal.valueOf(number).round(new MathContext(9)).stripTrailingZeros();
         }
-        return value instanceof Number
-                ? new BigDecimal(value.toString()).stripTrailingZeros()
-                : value;
+        return value instanceof Number ? new BigDecimal(value.toString()) : value;
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// Where the edges and vertices of a graph are.
 ///
 /// @param edges only the columns of source, target and, if there is one, weight
-/// @param vertices none, or a table with only the column of ids
+/// @param vertices tables with only the column of ids
 record EdgeTables(Table edges, List<Table> vertices, boolean isUndirected) {
     static final Codec<EdgeTables> FORMAT =
             Formats.of(

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// A table of edges as a graph. Vertices are integers or strings; equal edges count each.
 /// Algorithms read all edges at one moment, if the machines have transactions. Immutable.
@@ -68,7 +69,7 @@ public final class Graph {
         this.tables = tables;
     }
 
-    /// The directed graph with an edge for each row.
+    /// The directed graph with an edge for each row in which neither end is null.
     public static Graph of(Table edges, String source, String target) {
         ValueType type = edges.column(source).type();
         require(
@@ -95,7 +96,7 @@ public final class Graph {
         return tables.edges().columns().get(position);
     }
 
-    /// Adds the vertices in a column, which need no edges.
+    /// Adds the vertices in a column, which need no edges. May be repeated.
     public Graph withVertices(Table vertices, String id) {
         require(
                 vertices.column(id).type() == end(0).type(),
@@ -105,7 +106,10 @@ public final class Graph {
                 table,
                 new EdgeTables(
                         tables.edges(),
-                        List.of(vertices.only(List.of(id))),
+                        Stream.concat(
+                                        tables.vertices().stream(),
+                                        Stream.of(vertices.only(List.of(id))))
+                                .toList(),
                         tables.isUndirected()));
     }
 
@@ -276,7 +280,8 @@ public final class Graph {
 
     /// Begins a pattern with a path between two variables.
     public GraphPattern match(String from, String to, int edgesMin, int edgesMax) {
-        Relation rows = Relation.of(table);
+        Expr lacksEnd = Expr.column(end(0).name()).isNull().or(Expr.column(end(1).name()).isNull());
+        Relation rows = Relation.of(table).where(lacksEnd.not());
         Relation edges = oriented(rows, 0);
         return new GraphPattern(
                         tables.isUndirected()

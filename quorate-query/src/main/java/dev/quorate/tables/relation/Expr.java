@@ -32,6 +32,9 @@ public final class Expr {
     /// Deeper expressions would overflow the stack.
     private static final int DEPTH_MAX = 200;
 
+    /// An operand counts at each use, so a short program can build an expression of any size.
+    private static final int OPERATIONS_MAX = 1_000_000;
+
     private static final List<Op> OPS = List.of(Op.values());
 
     /// The order is part of the format: append only.
@@ -67,6 +70,7 @@ public final class Expr {
     final List<Expr> operands;
     final Object value;
     private final int depth;
+    private final long operations;
 
     private Expr(Op op, List<Expr> operands, Object value) {
         this.op = op;
@@ -74,6 +78,16 @@ public final class Expr {
         this.value = value;
         depth = 1 + operands.stream().mapToInt(operand -> operand.depth).max().orElse(0);
         InvalidInput.requireRange("depth of an expression", depth, 1, DEPTH_MAX);
+        operations =
+                operands.isEmpty()
+                        ? 0
+                        : 1 + operands.stream().mapToLong(operand -> operand.operations).sum();
+        if (operations > OPERATIONS_MAX) {
+            throw new InvalidInput(
+                    InvalidInput.Problem.OUT_OF_RANGE,
+                    "expression",
+                    "it has over a million operations; name its repeated parts in with()");
+        }
     }
 
     /// The value of a column.
@@ -91,6 +105,9 @@ public final class Expr {
                     InvalidInput.Problem.WRONG_TYPE,
                     "constant",
                     "expressions cannot use a " + ValueType.of(widened));
+        }
+        if (widened instanceof String text) {
+            InvalidInput.requireUnicode("constant", text);
         }
         return new Expr(Op.CONSTANT, List.of(), widened);
     }

@@ -35,7 +35,7 @@ final class HashGrouping {
     private final Reservation memory;
 
     private final class Entry {
-        final Tuple key;
+        Tuple key;
         final Accumulator[] states = new Accumulator[accumulators.size()];
         long stateBytes;
 
@@ -109,10 +109,11 @@ final class HashGrouping {
             Entry entry = groups.get(key);
             long bytes = 0;
             if (entry == null) {
-                entry = new Entry(keys.tuple(row));
+                entry = new Entry(keys.shown(row));
                 groups.put(key, entry);
                 bytes = ENTRY_BYTES + entry.key.memoryBytes() + entry.growth();
             }
+            entry.key = keys.widened(entry.key, row);
             entry.add(row);
             bytes += grows ? entry.growth() : 0;
             if (bytes != 0 && (!memory.tryAdd(bytes) || entry.isTooLarge(sets))) {
@@ -144,7 +145,7 @@ final class HashGrouping {
             Bytes states = (Bytes) Objects.requireNonNull(row.get(step.keys().size()));
             Entry entry = groups.get(keys.of(row));
             if (entry == null && spilled.isEmpty()) {
-                Entry fresh = new Entry(keys.tuple(row));
+                Entry fresh = new Entry(keys.shown(row));
                 if (memory.tryAdd(ENTRY_BYTES + fresh.key.memoryBytes() + fresh.growth())) {
                     groups.put(keys.of(row), fresh);
                     entry = fresh;
@@ -157,6 +158,7 @@ final class HashGrouping {
                         .add(keys.bucketOf(row, depth), Values.encode(row, step.keys().size() + 1));
                 return;
             }
+            entry.key = keys.widened(entry.key, row);
             BytesReader in = new BytesReader(states);
             for (Accumulator state : entry.states) {
                 state.merge(in);

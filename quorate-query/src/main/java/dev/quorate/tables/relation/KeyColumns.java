@@ -5,6 +5,7 @@ import dev.quorate.tables.RowValues;
 import dev.quorate.tables.Tuple;
 import dev.quorate.tables.Values;
 import dev.quorate.types.Hash64;
+import java.math.BigDecimal;
 import java.util.List;
 
 /// The columns by which rows are grouped, joined or partitioned.
@@ -30,6 +31,35 @@ final class KeyColumns {
 
     Tuple tuple(RowValues row) {
         return Tuple.copyOf(i -> Values.canonical(row.get(positions[i])), positions.length);
+    }
+
+    /// The key as a result shows it: decimals keep their scale.
+    Tuple shown(RowValues row) {
+        return Tuple.copyOf(
+                i -> {
+                    Object value = row.get(positions[i]);
+                    return value instanceof BigDecimal ? value : Values.canonical(value);
+                },
+                positions.length);
+    }
+
+    /// The shown key after a further row of its group. Of equal decimals it has the one with the
+    /// largest scale, so that the order of rows does not matter.
+    Tuple widened(Tuple key, RowValues row) {
+        for (int i = 0; i < positions.length; i++) {
+            if (hasLargerScale(row, key, i)) {
+                return Tuple.copyOf(
+                        at -> hasLargerScale(row, key, at) ? row.get(positions[at]) : key.get(at),
+                        positions.length);
+            }
+        }
+        return key;
+    }
+
+    private boolean hasLargerScale(RowValues row, Tuple key, int at) {
+        return key.get(at) instanceof BigDecimal known
+                && row.get(positions[at]) instanceof BigDecimal next
+                && next.scale() > known.scale();
     }
 
     boolean hasNull(RowValues row) {

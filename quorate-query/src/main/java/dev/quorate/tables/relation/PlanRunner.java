@@ -88,8 +88,7 @@ record PlanRunner(BiFunction<PlanNode, Pushdown, RowProducer> leaves, Budget bud
                     project.values().stream()
                             .map(value -> Evaluator.of(value, source))
                             .toArray(Evaluator[]::new);
-            // a value is computed only when it is read
-            return pipe(project.input(), row -> out.accept(column -> values[column].valueOf(row)));
+            return pipe(project.input(), row -> out.accept(new ProjectedRow(values, row)));
         }
         return out;
     }

@@ -5,15 +5,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
-/// The lowest value that each vShard accepts in a table with a retention.
+/// The lowest values that each vShard accepts in the columns of its tables.
 final class Floors {
     private final SortedMap<VShardId, SortedMap<String, TableChange.Floor>> floors =
             new TreeMap<>();
 
-    TableChange.@Nullable Floor of(VShardId vshard, String table) {
-        return floors.getOrDefault(vshard, Collections.emptySortedMap()).get(table);
+    List<TableChange.Floor> of(VShardId vshard, String table) {
+        return floors.getOrDefault(vshard, Collections.emptySortedMap()).values().stream()
+                .filter(floor -> floor.table().equals(table))
+                .toList();
     }
 
     /// Takes the bounds among some changes.
@@ -22,11 +23,13 @@ final class Floors {
             if (change instanceof TableChange.Floor floor) {
                 floors.computeIfAbsent(floor.vshard(), _ -> new TreeMap<>())
                         .merge(
-                                floor.table(),
+                                floor.name(),
                                 floor,
                                 (old, next) -> next.least() > old.least() ? next : old);
             } else if (change instanceof TableChange.Clear(VShardId vshard, String table)) {
-                floors.getOrDefault(vshard, new TreeMap<>()).remove(table);
+                floors.getOrDefault(vshard, new TreeMap<>())
+                        .values()
+                        .removeIf(floor -> floor.table().equals(table));
             }
         }
     }

@@ -227,7 +227,7 @@ record FrozenTables(TableView view, List<TableChange.Floor> floors) {
                             rows.add(
                                     new StateScan.Row(
                                             floor.vshard(),
-                                            Bytes.utf8("retention of " + floor.table()),
+                                            Bytes.utf8("retention of " + floor.name()),
                                             TableChange.encode(List.of(floor)))));
                 } else if (walk.hasEnded()) {
                     return services.next(bytesMax);

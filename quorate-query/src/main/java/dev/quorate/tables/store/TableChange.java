@@ -22,7 +22,16 @@ sealed interface TableChange {
     record Delete(String table, List<String> keys) implements TableChange {}
 
     /// Refuses later rows whose integer column is below a value. The bound never falls.
-    record Floor(VShardId vshard, String table, String column, long least) implements TableChange {}
+    ///
+    /// @param isPerColumn false before cluster version 6: of those bounds, a table keeps only the
+    ///   highest, whatever its column
+    record Floor(VShardId vshard, String table, String column, long least, boolean isPerColumn)
+            implements TableChange {
+        /// Bounds of a vShard with equal names replace each other.
+        String name() {
+            return isPerColumn ? table + " " + column : table;
+        }
+    }
 
     /// Removes the rows that are below such a bound.
     record Purge(Floor below) implements TableChange {}
@@ -36,7 +45,7 @@ sealed interface TableChange {
     /// Like a [Put], but replaced rows keep their columns that this table lacks.
     record Merge(Table table, List<Bytes> rows) implements TableChange {}
 
-    /// Removes the rows and the bound of a dropped table.
+    /// Removes the rows and the bounds of a dropped table.
     record Clear(VShardId vshard, String table) implements TableChange {}
 
     /// The name of the table that it is about.
@@ -64,7 +73,7 @@ sealed interface TableChange {
             case Put(Table table, List<Bytes> rows) -> table.writeTo(out.u8(0)).list(rows);
             case Delete(String table, List<String> keys) ->
                     Formats.writeAll(out.u8(1).text(table), keys, out::text);
-            case Floor floor -> write(out.u8(2), floor);
+            case Floor floor -> write(out.u8(floor.isPerColumn() ? 8 : 2), floor);
             case Purge(Floor floor) -> write(out.u8(3), floor);
             case Declare(VShardSet vshards, Declaration declaration) ->
                     declaration.writeTo(out.u8(4).bytes(vshards.bits()));
@@ -83,7 +92,7 @@ sealed interface TableChange {
 
     /// Reads all remaining changes.
     static List<TableChange> readAll(BytesReader in) {
-        return readAll(in, 8);
+        return readAll(in, 9);
     }
 
     /// The same, if only the first kinds are allowed.
@@ -94,18 +103,19 @@ sealed interface TableChange {
                     switch (in.below(kinds)) {
                         case 0 -> new Put(Table.read(in), in.list());
                         case 1 -> new Delete(in.text(), Formats.readAll(in, BytesReader::text));
-                        case 2 -> readFloor(in);
-                        case 3 -> new Purge(readFloor(in));
+                        case 2 -> readFloor(in, /* isPerColumn= */ false);
+                        case 3 -> new Purge(readFloor(in, /* isPerColumn= */ false));
                         case 4 -> new Declare(new VShardSet(in.bytes()), Declaration.read(in));
                         case 5 -> new Expect(Table.read(in));
                         case 6 -> new Merge(Table.read(in), in.list());
-                        default -> new Clear(new VShardId(in.i32()), in.text());
+                        case 7 -> new Clear(new VShardId(in.i32()), in.text());
+                        default -> readFloor(in, /* isPerColumn= */ true);
                     });
         }
         return changes;
     }
 
-    private static Floor readFloor(BytesReader in) {
-        return new Floor(new VShardId(in.i32()), in.text(), in.text(), in.i64());
+    private static Floor readFloor(BytesReader in, boolean isPerColumn) {
+        return new Floor(new VShardId(in.i32()), in.text(), in.text(), in.i64(), isPerColumn);
     }
 }

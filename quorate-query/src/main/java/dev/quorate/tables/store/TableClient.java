@@ -173,7 +173,8 @@ public final class TableClient {
     }
 
     /// Sets a lower bound for an integer column: later writes of rows below it are refused. The
-    /// bound can only be raised.
+    /// bound can only be raised. Each column has its own from cluster version 6 on; before, a table
+    /// keeps only its highest bound.
     public void refuseBelow(Table table, String column, long least) {
         sendToAll(table, column, least, floor -> List.of(floor));
     }
@@ -189,8 +190,11 @@ public final class TableClient {
             long least,
             Function<TableChange.Floor, List<TableChange>> changes) {
         table.column(column).check(least);
+        boolean isPerColumn = ClusterFeature.COLUMN_BOUNDS.isIn(port.version());
         write(table)
                 .toAll(vshard ->
-                        changes.apply(new TableChange.Floor(vshard, table.name(), column, least)));
+                        changes.apply(
+                                new TableChange.Floor(
+                                        vshard, table.name(), column, least, isPerColumn)));
     }
 }

@@ -32,26 +32,34 @@ record TableCommand(int version, VShardId vshard, List<TableChange> changes) {
     private static final int FORMAT_V4 = 0x54;
 
     private static final int FORMAT_V5 = 0x58;
+    private static final int FORMAT_V6 = 0x59;
     private static final int KINDS_V4 = 4;
     private static final int KINDS_V5 = 6;
+    private static final int KINDS_V6 = 9;
 
     static int versionOf(Bytes command) {
-        return command.at(0) == FORMAT_V4 ? ClusterVersion.V4 : ClusterVersion.V5;
+        return switch (command.at(0)) {
+            case FORMAT_V4 -> ClusterVersion.V4;
+            case FORMAT_V6 -> ClusterVersion.V6;
+            default -> ClusterVersion.V5;
+        };
     }
 
     static boolean isOne(Bytes command) {
         return command.length() > Integer.BYTES
-                && (command.at(0) == FORMAT_V4 || command.at(0) == FORMAT_V5);
+                && (command.at(0) == FORMAT_V4
+                        || command.at(0) == FORMAT_V5
+                        || command.at(0) == FORMAT_V6);
     }
 
     Bytes encode() {
-        BytesWriter out =
-                new BytesWriter()
-                        .u8(
-                                !ClusterFeature.TABLE_DECLARATIONS.isIn(version)
-                                        ? FORMAT_V4
-                                        : FORMAT_V5)
-                        .i32(vshard.value());
+        int format =
+                switch (version) {
+                    case ClusterVersion.V4 -> FORMAT_V4;
+                    case ClusterVersion.V5 -> FORMAT_V5;
+                    default -> FORMAT_V6;
+                };
+        BytesWriter out = new BytesWriter().u8(format).i32(vshard.value());
         changes.forEach(change -> change.writeTo(out));
         return out.finish();
     }
@@ -71,15 +79,14 @@ record TableCommand(int version, VShardId vshard, List<TableChange> changes) {
         BytesReader in = new BytesReader(command);
         in.u8();
         int version = versionOf(command);
+        int kinds =
+                switch (version) {
+                    case ClusterVersion.V4 -> KINDS_V4;
+                    case ClusterVersion.V5 -> KINDS_V5;
+                    default -> KINDS_V6;
+                };
         TableCommand decoded =
-                new TableCommand(
-                        version,
-                        new VShardId(in.i32()),
-                        TableChange.readAll(
-                                in,
-                                !ClusterFeature.TABLE_DECLARATIONS.isIn(version)
-                                        ? KINDS_V4
-                                        : KINDS_V5));
+                new TableCommand(version, new VShardId(in.i32()), TableChange.readAll(in, kinds));
         decoded.changes.forEach(change -> decoded.check(change, floors));
         return decoded;
     }
@@ -120,8 +127,8 @@ record TableCommand(int version, VShardId vshard, List<TableChange> changes) {
         switch (change) {
             case TableChange.Put(Table table, List<Bytes> rows) -> {
                 table.requireStorable();
-                TableChange.Floor floor = floors.of(vshard, table.name());
-                rows.forEach(row -> checkRow(table, Values.decode(row), floor));
+                List<TableChange.Floor> bounds = floors.of(vshard, table.name());
+                rows.forEach(row -> checkRow(table, Values.decode(row), bounds));
             }
             case TableChange.Delete(String table, List<String> keys) -> {
                 Table.requireName(table);
@@ -141,11 +148,13 @@ record TableCommand(int version, VShardId vshard, List<TableChange> changes) {
                     declaration.table().requireStorable();
                 }
             }
-            case TableChange.Expect _, TableChange.Merge _, TableChange.Clear _ -> {}
+            case TableChange.Expect _ -> {}
+            case TableChange.Merge _, TableChange.Clear _ ->
+                    throw new MalformedBytes("a command has a change that belongs to moves");
         }
     }
 
-    private void checkRow(Table table, Tuple row, TableChange.@Nullable Floor floor) {
+    private void checkRow(Table table, Tuple row, List<TableChange.Floor> bounds) {
         if (row.width() != table.columns().size() || !(row.get(0) instanceof String key)) {
             throw new MalformedBytes("a row does not have the columns of " + table.name());
         }
@@ -156,14 +165,15 @@ record TableCommand(int version, VShardId vshard, List<TableChange> changes) {
             if (value != null) {
                 column.check(value);
             }
-            if (floor != null
-                    && floor.column().equals(column.name())
-                    && value instanceof Long number
-                    && number < floor.least()) {
-                throw new InvalidInput(
-                        InvalidInput.Problem.OUT_OF_RANGE,
-                        column.name(),
-                        number + " is before the retention cutoff " + floor.least());
+            for (TableChange.Floor floor : bounds) {
+                if (floor.column().equals(column.name())
+                        && value instanceof Long number
+                        && number < floor.least()) {
+                    throw new InvalidInput(
+                            InvalidInput.Problem.OUT_OF_RANGE,
+                            column.name(),
+                            number + " is before the retention cutoff " + floor.least());
+                }
             }
         }
     }

@@ -151,8 +151,10 @@ final class TableWrite {
         if (!ClusterFeature.TABLE_DECLARATIONS.isIn(port.version())) {
             return new TableCommand(ClusterVersion.V4, vshard, changes);
         }
+        boolean isPerColumn =
+                changes.getFirst() instanceof TableChange.Floor floor && floor.isPerColumn();
         return new TableCommand(
-                ClusterVersion.V5,
+                isPerColumn ? ClusterVersion.V6 : ClusterVersion.V5,
                 vshard,
                 changes.getFirst() instanceof TableChange.Put
                         ? changes

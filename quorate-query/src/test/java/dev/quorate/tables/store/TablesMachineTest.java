@@ -25,6 +25,7 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TablesMachineTest {
     private static final Table TABLE = Table.of("t", Column.integer("n"), Column.text("text"));
@@ -76,7 +79,8 @@ class TablesMachineTest {
     }
 
     private static Bytes floor(long least) {
-        return command("{m}", new TableChange.Floor(MOVING, "t", "n", least));
+        return command(
+                "{m}", new TableChange.Floor(MOVING, "t", "n", least, /* isPerColumn= */ false));
     }
 
     private static Bytes presence(String key) {
@@ -117,6 +121,28 @@ class TablesMachineTest {
                         put("{m}c", 1),
                         put("a", 3),
                         put("{m}b", 4)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, false", "6, true"})
+    void fromVersionSixOnABoundSurvivesThatOfAnotherColumn(int version, boolean isPerColumn) {
+        TablesMachine machine = open();
+        List<TableChange> bounds =
+                List.of(
+                        new TableChange.Floor(MOVING, "t", "n", 5, isPerColumn),
+                        new TableChange.Floor(MOVING, "t", "other", 9, isPerColumn));
+        Bytes command = new TableCommand(version, MOVING, bounds).encode();
+        Bytes done = apply(machine, command);
+        var saved = new ByteArrayOutputStream();
+        try (var checkpoint = machine.checkpoint()) {
+            checkpoint.writeTo(saved::write);
+        }
+        TablesMachine restored = open();
+        restored.restore(index, new ByteArrayInputStream(saved.toByteArray())::read);
+
+        assertThat(node().versionOf(command)).isEqualTo(version);
+        assertThat(rows(restored)).isEqualTo(rows(machine));
+        assertThat(apply(restored, put("{m}a", 4)).equals(done)).isNotEqualTo(isPerColumn);
     }
 
     /// Rule Q13: otherwise a job could see half of a transaction, or miss writes in a vShard's next

@@ -2,6 +2,7 @@ package dev.quorate.transport;
 
 import dev.quorate.transport.tls.PemFile;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.SecretText;
 import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,8 +40,12 @@ public final class ClusterSecret {
     /// The text of a new secret, with 256 random bits.
     public static String generate() {
         byte[] random = new byte[RANDOM_BYTES];
-        new SecureRandom().nextBytes(random);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+        String text;
+        do {
+            new SecureRandom().nextBytes(random);
+            text = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+        } while (!SecretText.isGenerated(text));
+        return text;
     }
 
     /// Writes a new secret to a file that only its owner may read.
@@ -53,16 +58,16 @@ public final class ClusterSecret {
         PemFile.writeSecret(file.toAbsolutePath(), generate() + "\n");
     }
 
-    /// Reads the secrets in a file, one on each line. White space around them does not count.
+    /// Reads the secrets in a file, one on each line. Comments and white space do not count.
     ///
     /// @return none if the file is empty or missing
-    /// @throws IOException if the file cannot be read, or a secret is too short
+    /// @throws IOException if the file cannot be read or is ambiguous, or a secret is too short
     public static List<ClusterSecret> read(Path file) throws IOException {
         List<ClusterSecret> secrets = new ArrayList<>();
-        for (String line : text(file).lines().map(String::strip).toList()) {
+        for (String line : lines(file)) {
             if (line.length() >= LENGTH_MIN) {
                 secrets.add(new ClusterSecret(line));
-            } else if (!line.isEmpty()) {
+            } else {
                 throw new IOException(
                         "%s has a secret of fewer than %d characters: make one with `quorate secret`"
                                 .formatted(file, LENGTH_MIN));
@@ -86,6 +91,14 @@ public final class ClusterSecret {
             return Bytes.wrap(mac.doFinal());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK has no " + HMAC, e);
+        }
+    }
+
+    private static List<String> lines(Path file) throws IOException {
+        try {
+            return SecretText.secrets(text(file)).stream().map(String::strip).toList();
+        } catch (IllegalArgumentException ambiguous) {
+            throw new IOException(file + " " + ambiguous.getMessage(), ambiguous);
         }
     }
 

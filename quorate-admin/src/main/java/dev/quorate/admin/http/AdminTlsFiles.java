@@ -1,6 +1,7 @@
 package dev.quorate.admin.http;
 
 import dev.quorate.node.config.QuorateConfig.AdminTls;
+import dev.quorate.types.SecretText;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -78,7 +79,9 @@ public final class AdminTlsFiles {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
             // the file may also hold a key, comments or a byte-order mark
             Matcher block =
-                    CERTIFICATE.matcher(Files.readString(path, StandardCharsets.ISO_8859_1));
+                    CERTIFICATE.matcher(
+                            SecretText.activePem(
+                                    Files.readString(path, StandardCharsets.ISO_8859_1)));
             while (block.find()) {
                 byte[] encoded = Base64.getMimeDecoder().decode(block.group(1));
                 found.add(

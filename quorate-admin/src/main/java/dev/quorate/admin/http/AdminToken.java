@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.types.SecretText;
 import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -58,9 +59,9 @@ public final class AdminToken {
             if (text.isEmpty()) {
                 throw new IOException(file + " is empty; delete it and restart the node");
             }
-            return new AdminToken(text);
-        } catch (IllegalArgumentException notText) {
-            throw new IOException(file + " " + notText.getMessage(), notText);
+            return new AdminToken(SecretText.only(text).strip());
+        } catch (IllegalArgumentException unusable) {
+            throw new IOException(file + " " + unusable.getMessage(), unusable);
         } catch (NoSuchFileException e) {
             throw new IOException(file + " does not exist; the node creates it when it starts", e);
         }
@@ -69,7 +70,12 @@ public final class AdminToken {
     /// A token from another source than the node's directory. A byte-order mark is dropped, also
     /// one that an ASCII locale has turned into replacement characters.
     public static AdminToken of(String secret) {
-        return new AdminToken(secret.replaceFirst("^[\\uFEFF\\uFFFD]+", "").strip());
+        String text = secret.replaceFirst("^[\\uFEFF\\uFFFD]+", "").strip();
+        // a variable may have the whole content of a file
+        return new AdminToken(
+                text.lines().count() > 1
+                        ? String.join("\n", SecretText.withoutComments(text)).strip()
+                        : text);
     }
 
     /// The token in the variable `QUORATE_ADMIN_TOKEN`; null if it is not set.

@@ -12,6 +12,7 @@ import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.transport.EnrolmentRefused;
 import dev.quorate.transport.JoinToken;
+import dev.quorate.types.SecretText;
 import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -184,7 +185,7 @@ public final class JoinCommand implements Callable<Integer> {
                     "A join token is required: --token-file, --token or QUORATE_TOKEN. Create one"
                             + " on a node of the cluster with `quorate token create`.");
         }
-        return JoinToken.parse(text);
+        return JoinToken.parse(String.join("\n", SecretText.withoutComments(text)));
     }
 
     /// Retries until the node has joined, the cluster refuses it for good, or the timeout has

@@ -2,6 +2,7 @@ package dev.quorate.app.redisdata;
 
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.SecretText;
 import dev.quorate.types.UserText;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -14,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -70,7 +70,7 @@ public record RedisEndpoint(
         Bytes password = decode(url.group("secret"));
         if (secrets.password() != null) {
             user = url.group("user") == null ? password : user;
-            password = withoutLineEnd(asUtf8(read(secrets.password())));
+            password = passwordIn(secrets.password());
         }
         boolean isTls = url.group("tls") != null;
         if (!isTls
@@ -105,17 +105,22 @@ public record RedisEndpoint(
         return Files.readAllBytes(file);
     }
 
-    /// Decodes a file with a byte-order mark as a node does. Other passwords may be any bytes.
-    private static byte[] asUtf8(byte[] file) {
-        if (!HexFormat.of()
-                .formatHex(file, 0, Math.min(3, file.length))
-                .matches("efbbbf|(fffe|feff).*")) {
-            return file;
+    /// Reads a text file as a node does. Other passwords may be any bytes.
+    private static Bytes passwordIn(Path file) throws IOException {
+        byte[] content = read(file);
+        String text;
+        try {
+            text = UserText.decode(content);
+        } catch (IllegalArgumentException _) {
+            return withoutLineEnd(content);
         }
         try {
-            return UserText.decode(file).getBytes(StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException _) {
-            return file;
+            return text.isBlank() ? Bytes.EMPTY : Bytes.utf8(SecretText.password(text));
+        } catch (IllegalArgumentException ambiguous) {
+            throw new CommandFailure(
+                    "%s %s. If all of it is the password, put it into the URL, percent-encoded."
+                            .formatted(file, ambiguous.getMessage()),
+                    ambiguous);
         }
     }
 
@@ -149,7 +154,8 @@ public record RedisEndpoint(
     }
 
     private static InputStream content(Path file) throws IOException {
-        return new ByteArrayInputStream(read(file));
+        String text = SecretText.activePem(new String(read(file), StandardCharsets.ISO_8859_1));
+        return new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /// The address, without the credentials.

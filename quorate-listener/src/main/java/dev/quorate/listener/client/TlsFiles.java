@@ -1,10 +1,13 @@
 package dev.quorate.listener.client;
 
+import dev.quorate.types.SecretText;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -71,7 +74,13 @@ public final class TlsFiles {
                     SslContextBuilder.forServer(certificate.toFile(), key.toFile())
                             .sslProvider(SslProvider.JDK);
             if (clientAuthority != null) {
-                builder.trustManager(clientAuthority.toFile()).clientAuth(ClientAuth.REQUIRE);
+                String trusted =
+                        SecretText.activePem(
+                                Files.readString(clientAuthority, StandardCharsets.ISO_8859_1));
+                builder.trustManager(
+                                new ByteArrayInputStream(
+                                        trusted.getBytes(StandardCharsets.ISO_8859_1)))
+                        .clientAuth(ClientAuth.REQUIRE);
             }
             return builder.build();
         } catch (IllegalArgumentException | SSLException e) {

@@ -3,11 +3,11 @@ package dev.quorate.listener.server;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.SettingKey;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.SecretText;
 import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 /// The file of the setting `redis.password-file`.
 final class PasswordFile {
@@ -28,21 +28,19 @@ final class PasswordFile {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw new IOException(where + " is no readable file");
         }
-        List<String> lines;
+        if (Files.size(file) > BYTES_MAX) {
+            throw new IOException(where + " must have one line, which is the password");
+        }
+        String text;
         try {
-            lines =
-                    Files.size(file) > BYTES_MAX
-                            ? List.of()
-                            : UserText.decode(Files.readAllBytes(file))
-                                    .lines()
-                                    .filter(line -> !line.isEmpty())
-                                    .toList();
+            text = UserText.decode(Files.readAllBytes(file));
         } catch (IllegalArgumentException notText) {
             throw new IOException(where + " is not text: save it as UTF-8", notText);
         }
-        if (lines.size() != 1) {
-            throw new IOException(where + " must have one line, which is the password");
+        try {
+            return Bytes.utf8(SecretText.password(text));
+        } catch (IllegalArgumentException ambiguous) {
+            throw new IOException(where + " " + ambiguous.getMessage(), ambiguous);
         }
-        return Bytes.utf8(lines.getFirst());
     }
 }

@@ -36,4 +36,12 @@ class PasswordFileTest {
                     .hasMessageNotContaining("secret");
         }
     }
+
+    @Test
+    void aCommentOrATrailingSpaceIsRefused() throws IOException {
+        Path file = Files.writeString(directory.resolve("password"), "# Generated file\n\n");
+        assertThatThrownBy(() -> PasswordFile.read(file)).hasMessageContaining("comment");
+        Files.writeString(file, "sesame \n");
+        assertThatThrownBy(() -> PasswordFile.read(file)).hasMessageContaining("white space");
+    }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.SecretText;
 import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -78,9 +79,10 @@ public final class Keyring {
     public static Keyring read(Path file) throws IOException {
         List<Bytes> keys = new ArrayList<>();
         try (InputStream in = Files.newInputStream(file)) {
-            List<String> lines = UserText.decode(in.readNBytes(FILE_BYTES_MAX)).lines().toList();
+            String all = UserText.decode(in.readNBytes(FILE_BYTES_MAX));
+            List<String> lines = SecretText.withoutComments(all.replaceAll("#.*", ""));
             for (int i = 0; i < lines.size(); i++) {
-                String text = lines.get(i).replaceFirst("#.*", "").strip();
+                String text = lines.get(i).strip();
                 if (!text.isEmpty()) {
                     keys.add(keyOf(text, file, i + 1));
                 }

@@ -93,4 +93,9 @@ class KeyringTest {
                 .hasMessageContainingAll("schlüssel", "openssl rand -hex 32")
                 .hasMessageNotContainingAny("hunter2", "0123456789");
     }
+
+    @Test
+    void aBannerIsNoKey() throws IOException {
+        assertThat(keys("/".repeat(43) + "\n// keys\n" + OLD).id()).isEqualTo(keys(OLD).id());
+    }
 }

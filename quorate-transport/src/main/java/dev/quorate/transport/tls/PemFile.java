@@ -1,5 +1,6 @@
 package dev.quorate.transport.tls;
 
+import dev.quorate.types.SecretText;
 import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -58,7 +59,7 @@ public final class PemFile {
         return found;
     }
 
-    /// Reads a file as text.
+    /// Reads a file as text, without the objects that are commented out.
     ///
     /// @throws IOException if it is missing, unreadable or too long; the message gives the reason
     public static String read(Path file) throws IOException {
@@ -68,7 +69,7 @@ public final class PemFile {
                 throw new IOException(
                         file + " has " + length + " bytes: too long for a key or certificate");
             }
-            return text(Files.readAllBytes(file));
+            return SecretText.activePem(text(Files.readAllBytes(file)));
         } catch (NoSuchFileException e) {
             throw new IOException(file + " does not exist", e);
         }

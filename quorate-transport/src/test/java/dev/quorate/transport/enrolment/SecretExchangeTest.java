@@ -183,4 +183,13 @@ class SecretExchangeTest {
                         new WireRange(1, 5));
         return new Inquiry(claim, request.der(), List.of("a:7400", "b:7400"), CLUSTER);
     }
+
+    @Test
+    void aSharedCommentAdmitsNoNode() throws IOException {
+        String comment = "# This file is generated: do not edit it by hand\n";
+        Files.writeString(served(), comment + OLD);
+
+        assertThat(denial(inquire("orders", comment + NEW))).startsWith("wrong secret");
+        assertThat(inquire("orders", OLD)).isEqualTo(ECHO);
+    }
 }

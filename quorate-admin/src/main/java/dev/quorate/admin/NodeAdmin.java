@@ -43,6 +43,7 @@ import dev.quorate.changes.ChangeFeed;
 import dev.quorate.changes.FeedFilter;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.changes.ArchiveFeed;
+import dev.quorate.node.config.SettingKey;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.node.health.ProblemList;
 import dev.quorate.node.health.StopVerdict;
@@ -149,9 +150,13 @@ public final class NodeAdmin implements AutoCloseable {
                                 new EventsService(self, events::latest, peers),
                                 new ClusterBackupsService(node, peers));
         HttpService all = rules -> rules.register(new ForwardingService(node, peers), own);
+        AdminAccess access = new AdminAccess(token, users);
+        boolean trustsLocal = node.config().text(SettingKey.ADMIN_TRUST_LOCAL).equals("true");
         AdminServer server;
         try {
-            server = AdminServer.start(address, secure, all, new AdminAccess(token, users));
+            server =
+                    AdminServer.start(
+                            address, secure, all, trustsLocal ? access : access.forOthers());
         } catch (RuntimeException failure) {
             events.close();
             throw failure;

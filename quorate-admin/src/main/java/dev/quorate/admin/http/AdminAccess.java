@@ -28,6 +28,11 @@ public final class AdminAccess {
     private static final Pattern OWN_HOST =
             Pattern.compile("(?i)|[0-9.]+|\\[[0-9a-f:.]+(%.+)?]|(.+\\.)?localhost\\.?");
 
+    /// Headers that proxies add.
+    private static final Pattern PROXY_HEADER =
+            Pattern.compile(
+                    "(?i)via|.*forwarded.*|.*(real|client|connecting|originating)-?ip|x-(original|envoy)-.*");
+
     private final AuditLog audit;
     private final String listenHost;
     private final AdminToken token;
@@ -60,7 +65,7 @@ public final class AdminAccess {
     }
 
     /// The same, without exceptions for this machine: a proxy on it may pass on requests of others.
-    AdminAccess forOthers() {
+    public AdminAccess forOthers() {
         return new AdminAccess(token, users, (_, _) -> false, "", audit);
     }
 
@@ -154,10 +159,12 @@ public final class AdminAccess {
     }
 
     /// A browser on this machine also sends the requests of a site whose name resolves to this
-    /// machine (DNS rebinding). Their `Host` header has that name.
+    /// machine (DNS rebinding). Their `Host` header has that name. A proxy on this machine sends
+    /// the requests of other hosts.
     private boolean isLocal(HttpPeer peer, ServerRequest request) {
         String host = request.headers().get("Host", "").replaceFirst(":\\d*$", "");
         return (OWN_HOST.matcher(host).matches() || host.equalsIgnoreCase(listenHost))
+                && request.headers().names().stream().noneMatch(PROXY_HEADER.asMatchPredicate())
                 && isLocal.test(peer.remote(), peer.local());
     }
 

@@ -122,9 +122,6 @@ public record AdminRoute<Q, R>(
     /// Serves the route with a handler that chooses the status and sends the reply.
     void handle(HttpRules rules, HttpRules.RouteHandler handler) {
         rules.route(method, path, handler);
-        if (has(Trait.PROBE)) {
-            rules.route("HEAD", path, handler);
-        }
         if (has(Trait.TRAILING_SLASH)) {
             rules.route(method, path + "/", handler);
         }

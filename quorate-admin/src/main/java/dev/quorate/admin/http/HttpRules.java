@@ -72,9 +72,10 @@ public final class HttpRules {
                 return;
             }
         }
+        String method = request.method().equals("HEAD") ? "GET" : request.method();
         for (PathRule rule : rules) {
             Map<String, String> variables = match(rule.path(), request.path());
-            if (variables != null && rule.method().equals(request.method())) {
+            if (variables != null && rule.method().equals(method)) {
                 rule.handler().handle(request.withVariables(variables), response);
                 return;
             }

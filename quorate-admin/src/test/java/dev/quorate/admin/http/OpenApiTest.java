@@ -80,9 +80,6 @@ class OpenApiTest {
         ConsoleFiles.MODULES.forEach(name -> expected.add("/console/" + name + ".js GET"));
         for (AdminRoute<?, ?> route : AdminApi.ALL) {
             expected.add(name(route));
-            if (route.has(AdminRoute.Trait.PROBE)) {
-                expected.add(route.path() + " HEAD");
-            }
             if (route.has(AdminRoute.Trait.TRAILING_SLASH)) {
                 expected.add(route.path() + "/ " + route.method());
             }

@@ -3,6 +3,7 @@ package dev.quorate.app.cluster;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.admin.http.AdminToken;
 import dev.quorate.admin.http.NodeReport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -125,7 +126,9 @@ public final class DevCluster implements AutoCloseable {
             }
             try {
                 NodeReport report =
-                        client.call(new AdminEndpoint(node.admin(), null), AdminApi.STATUS);
+                        client.call(
+                                new AdminEndpoint(node.admin(), AdminToken.read(directoryOf(node))),
+                                AdminApi.STATUS);
                 if (!report.ready() || report.leaderless() > 0) {
                     return "node " + node.id() + " is not ready: " + report.cause();
                 }

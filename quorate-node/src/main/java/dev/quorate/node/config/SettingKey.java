@@ -18,7 +18,7 @@ public enum SettingKey {
             SettingType.FILE,
             "",
             "file with the secret that admits nodes, from quorate secret; read at each use. Any of"
-                    + " up to four lines is accepted, and an empty file admits no node"),
+                    + " up to four secrets is accepted, and an empty file admits no node"),
     CLUSTER_FOUNDERS(
             "cluster.founders",
             SettingType.HOSTS,
@@ -310,6 +310,12 @@ public enum SettingKey {
             "",
             "listen address of the admin interface (HTTP); from other hosts, only health checks and"
                     + " metrics work without the token in admin.token"),
+    ADMIN_TRUST_LOCAL(
+            "admin.trust-local",
+            SettingType.BOOLEAN,
+            "true",
+            "whether processes on this machine may read and transfer leadership on admin.listen"
+                    + " without a credential; set false behind a local proxy or tunnel"),
     ADMIN_TLS(
             "admin.tls",
             SettingType.ADDRESS,

@@ -25,6 +25,7 @@ enum SettingType {
     ADDRESSES("comma-separated addresses such as 10.0.0.1:7101, node2:7101, or nothing"),
     HOSTS("comma-separated hosts, with a port unless it is 7400, or nothing"),
     CLUSTER_ID("32 hexadecimal digits, or nothing"),
+    BOOLEAN("true or false"),
     ROLE("voter or observer"),
     ENGINE("rocksdb or memory"),
     TRANSPORT("quic or tcp"),
@@ -69,6 +70,7 @@ enum SettingType {
                                     .allMatch(SettingType::isListedAddress);
             case HOSTS -> hosts(text).stream().allMatch(SettingType::isAddress);
             case CLUSTER_ID -> text.matches("([0-9a-f]{32})?");
+            case BOOLEAN -> text.equals("true") || text.equals("false");
             case ROLE -> text.equals("voter") || text.equals("observer");
             case ENGINE -> text.equals("rocksdb") || text.equals("memory");
             case TRANSPORT -> text.equals("quic") || text.equals("tcp");
@@ -91,6 +93,7 @@ enum SettingType {
         String value = text.strip();
         return switch (this) {
             case CLUSTER_ID,
+                    BOOLEAN,
                     ROLE,
                     INTERVAL,
                     ENGINE,

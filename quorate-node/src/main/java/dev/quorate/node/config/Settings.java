@@ -145,11 +145,27 @@ public final class Settings {
             if (field.getValue().isObject()) {
                 flatten(file, key, field.getValue(), values);
             } else if (field.getValue().isArray()) {
-                throw new ConfigRefused(file + ": " + key + " is a list, but no setting is a list");
+                set(values, file.toString(), key, joined(file, key, field.getValue()));
             } else {
                 set(values, file.toString(), key, field.getValue().asText());
             }
         }
+    }
+
+    /// A list of addresses, with commas between them.
+    private static String joined(Path file, String key, JsonNode list) {
+        SettingKey setting = SettingKey.of(key);
+        if (setting != null
+                && setting.type() != SettingType.HOSTS
+                && setting.type() != SettingType.ADDRESSES) {
+            throw new ConfigRefused(
+                    file + ": " + key + " is a list, but must be " + setting.allowed());
+        }
+        if (!list.valueStream().allMatch(JsonNode::isTextual)) {
+            throw new ConfigRefused(
+                    file + ": " + key + " is a list of other values than addresses in quotes");
+        }
+        return String.join(",", list.valueStream().map(JsonNode::asText).toList());
     }
 
     private static void readEnvironment(

@@ -87,7 +87,7 @@ class QuorateConfigTest {
                 "[links]~listen = '[::1]:99999' | it must be host:port",
                 "[engine]~kind = 'redis'     | it must be rocksdb or memory",
                 "[apply]~lanes = 0           | it must be a whole number above 0",
-                "[apply]~lanes = [1, 2]      | apply.lanes is a list, but no setting is a list",
+                "[apply]~lanes = [1, 2]      | apply.lanes is a list, but must be a whole number",
                 "[raft                       | line 1: not TOML",
             })
     void everyMistakeIsToldInASentence(String toml, String sentence) throws IOException {
@@ -157,5 +157,13 @@ class QuorateConfigTest {
 
     private void file(String text) throws IOException {
         Files.writeString(toml(), text);
+    }
+
+    @Test
+    void addressesMayBeAList() throws IOException {
+        file("[cluster]\nfounders = [\"a\", \"b:7\",\n  \"c\"]\n");
+
+        assertThat(Settings.load(toml(), Map.of(), Map.of()).text(SettingKey.CLUSTER_FOUNDERS))
+                .isEqualTo("a,b:7,c");
     }
 }

@@ -49,6 +49,8 @@ module dev.quorate.node {
             com.fasterxml.jackson.databind,
             dev.quorate.admin,
             quorate.app;
+    exports dev.quorate.node.json to
+            dev.quorate.admin;
     exports dev.quorate.node.memory to
             dev.quorate.listener,
             dev.quorate.rows,

@@ -98,6 +98,14 @@ public interface Codec<T extends @Nullable Object> {
         return this;
     }
 
+    /// Like [#encode], for a command or query that is about to be sent. It also refuses a value
+    /// that would cause too much work.
+    ///
+    /// @hidden
+    default Bytes encodeRequest(T value) {
+        return encode(value);
+    }
+
     /// Like [#encode], but also for a value that would be decoded to a different one.
     ///
     /// @hidden

@@ -27,6 +27,9 @@ public final class EntityLimits {
     /// How often one call of a handler puts the first element into a new or cleared collection.
     public static final int NEW_COLLECTIONS = 256;
 
+    /// Most digits of a number in a message or query, and its largest scale in either direction.
+    public static final int NUMBER_DIGITS = 1_000;
+
     private EntityLimits() {}
 
     /// Refuses something that is too large.

@@ -50,6 +50,11 @@ public final class ServiceAdapter<C, Q extends @Nullable Object, A extends @Null
         }
 
         @Override
+        public Bytes encodeRequest(M message) {
+            return content.encodeRequest(unwrap.apply(message));
+        }
+
+        @Override
         public M decode(Bytes encoded) {
             return wrap.apply(content.decode(encoded));
         }

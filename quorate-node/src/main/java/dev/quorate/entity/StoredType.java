@@ -3,6 +3,7 @@ package dev.quorate.entity;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.boundary.UserCode;
+import dev.quorate.node.json.NumberTooLarge;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import java.util.Objects;
@@ -31,7 +32,25 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
 
     /// Also checks that it can be decoded: a stored value that cannot would stop all replicas.
     public Bytes encodeVerified(@Nullable Object value) {
-        Bytes encoded = encode(value);
+        return verified(value, encode(value));
+    }
+
+    /// Like [#encodeVerified], with the limits of a message that is about to be sent.
+    public Bytes encodeRequest(Object message) {
+        try {
+            return verified(
+                    message, EntityLimits.require(codec.encodeRequest(message), bytesMax, what));
+        } catch (NumberTooLarge tooLarge) {
+            throw new EntityException(
+                    EntityException.Kind.TOO_LARGE,
+                    "in " + what + ", " + tooLarge.getMessage(),
+                    tooLarge);
+        } catch (RuntimeException failure) {
+            throw unstorable(message, failure);
+        }
+    }
+
+    private Bytes verified(@Nullable Object value, Bytes encoded) {
         try {
             Objects.requireNonNull(codec.decode(encoded), "it is null");
             return encoded;

@@ -161,7 +161,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
         int version = service.queries().versionOf(query);
         node.serviceUpgrade().awaitActive(service.name(), version, /* isWrite= */ false, limit);
         Bytes request =
-                new ServiceRequest(service.name(), "", service.queries().encode(query))
+                new ServiceRequest(service.name(), "", service.queries().encodeRequest(query))
                         .encode(version);
         return queries.gather(
                 BuiltInQueries.READ_SERVICES, new SnapshotQuery(scope, request).encode());

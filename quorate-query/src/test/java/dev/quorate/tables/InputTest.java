@@ -139,4 +139,10 @@ class InputTest {
         assertThat(Shapes.box(170, 0, -170, 10).getArea()).isEqualTo(200);
         assertThat(Shapes.box(-170, 0, 170, 10).getArea()).isEqualTo(3_400);
     }
+
+    @Test
+    void aConstantWithAHugeExponentIsRefused() {
+        assertThatThrownBy(() -> Expr.constant(new BigDecimal("1e99999999")))
+                .isInstanceOf(InvalidInput.class);
+    }
 }

@@ -28,17 +28,26 @@ final class OwnTable {
     private static final Pattern REAL =
             Pattern.compile("-?((0|[1-9]\\d{0,14})(\\.\\d*)?|\\.\\d+)([eE][+-]?\\d{1,2})?");
 
+    private static final Pattern WITH_COMMA =
+            Pattern.compile("-?\\d{1,15}((\\.\\d{3}){0,5},\\d+|(,\\d{3}){1,5}(\\.\\d+)?)");
+    private static final Pattern MAYBE_THOUSANDS = Pattern.compile("-?[1-9]\\d{0,2}\\.\\d{3}");
+
     private OwnTable() {}
 
     static DemoContent read(Path path) {
         DecodedFile file = DecodedFile.read(path);
         String text = file.text().stripLeading();
+        boolean isJson = text.startsWith("[") || text.startsWith("{");
         List<FileRecord> records =
-                text.startsWith("[") || text.startsWith("{")
+                isJson
                         ? JsonRecords.read(file, one -> one, (_, _) -> {})
                         : CsvRecords.read(file, CsvRecords.firstRow(file), one -> one);
         List<String> fields =
                 records.stream().flatMap(one -> one.fields().keySet().stream()).distinct().toList();
+        if (!isJson) {
+            boolean hasSemicolons = text.lines().findFirst().orElse("").contains(";");
+            fields.forEach(field -> requireClearNumbers(field, records, hasSemicolons));
+        }
         try {
             Table table =
                     Table.of(
@@ -76,6 +85,34 @@ final class OwnTable {
 
     private static String textOf(FileRecord record, String field) {
         return record.fields().getOrDefault(field, "").strip();
+    }
+
+    /// Refuses a column of numbers whose values depend on the locale. Spreadsheets separate by
+    /// semicolons where a point marks thousands.
+    private static void requireClearNumbers(
+            String field, List<FileRecord> records, boolean hasSemicolons) {
+        FileRecord withComma = null;
+        FileRecord maybeThousands = null;
+        boolean isPointDecimal = !hasSemicolons;
+        for (FileRecord record : records.reversed()) {
+            String value = textOf(record, field);
+            if (WITH_COMMA.matcher(value).matches()) {
+                withComma = record;
+            } else if (MAYBE_THOUSANDS.matcher(value).matches()) {
+                maybeThousands = record;
+            } else if (REAL.matcher(value).matches()) {
+                isPointDecimal |= value.contains(".");
+            } else if (!value.isEmpty()) {
+                return;
+            }
+        }
+        FileRecord unclear = withComma != null || isPointDecimal ? withComma : maybeThousands;
+        if (unclear != null) {
+            throw unclear.invalid(
+                    field,
+                    "a number that is not ambiguous: save the file with commas between fields,"
+                            + " decimal points, and no thousands separators");
+        }
     }
 
     private static Column columnOf(String field, List<FileRecord> records) {

@@ -147,4 +147,16 @@ class DemoFilesTest {
                 .hasMessageStartingWith(file + ", line " + error)
                 .hasMessageNotContaining("\n");
     }
+
+    @Test
+    void numbersThatDependOnTheLocaleAreRefused(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("a.csv");
+        refuses(file, OwnTable::read, "item;price\ntea;19,99", "2: price is \"19,99\"");
+        refuses(file, OwnTable::read, "item;stock\ntea;7\nrice;1.200", "3: stock is \"1.200\"");
+        Table table = Table.of("data", Column.string("item"), Column.real("kg"));
+        for (String text : List.of("item,kg\ntea,1.200", "item;kg\ntea;1.200\nrice;0.5")) {
+            assertThat(OwnTable.read(Files.writeString(file, text)).tables().get(table))
+                    .contains(table.row("1", "tea", 1.2));
+        }
+    }
 }

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quorate.node.json.ExactValues;
 import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,6 +26,11 @@ public final class ReportJson {
                     .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .build();
+
+    /// Built at the first request, so that commands start without it.
+    private static final class RequestMapper {
+        static final ObjectMapper EXACT = ExactValues.copyOf(MAPPER);
+    }
 
     private ReportJson() {}
 
@@ -56,7 +62,8 @@ public final class ReportJson {
     static <T> T readRequest(String json, Class<T> type) throws IOException {
         T body =
                 read(
-                        MAPPER.readerFor(type)
+                        RequestMapper.EXACT
+                                .readerFor(type)
                                 .withFeatures(
                                         DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                                         DeserializationFeature.FAIL_ON_TRAILING_TOKENS,

@@ -544,4 +544,36 @@ class AdminServerTest {
             return "quorate_ready 1\n";
         }
     }
+
+    @Test
+    void aCertificateThatIsCommentedOutIsNotTrusted() throws Exception {
+        new PemAuthority(directory).issue("old");
+        String old = Files.readString(directory.resolve("old.pem"));
+        Path ca = directory.resolve("ca.pem");
+        for (String disabled : List.of(old.replaceAll("(?m)^", "# "), "/*\n" + old + "\n*/")) {
+            Path both =
+                    Files.writeString(
+                            directory.resolve("both.pem"), disabled + "\n" + Files.readString(ca));
+
+            assertThat(AdminTlsFiles.certificates(both)).isEqualTo(AdminTlsFiles.certificates(ca));
+        }
+    }
+
+    @Test
+    void aCommentIsNoToken() throws Exception {
+        Files.writeString(directory.resolve("admin.token"), "# Generated file\n");
+
+        assertThatThrownBy(() -> AdminToken.read(directory)).hasMessageContaining("comment");
+    }
+
+    record Counted(Long count) {}
+
+    @Test
+    void aNumberOfARequestIsNotChangedToFit() {
+        for (String count : List.of("1.5", "\"\"", "1e99999999")) {
+            assertThatThrownBy(() ->
+                            ReportJson.readRequest("{\"count\":" + count + "}", Counted.class))
+                    .isInstanceOf(IOException.class);
+        }
+    }
 }

@@ -44,7 +44,7 @@ public sealed interface EntityRequest {
                 EntityType type, String key, Message<?> message, @Nullable Once once) {
             EntityLimits.requireKey(key, "the key of an entity");
             EntityType.Handler handler = type.handlerOf(message);
-            Bytes payload = handler.messages().encodeVerified(message);
+            Bytes payload = handler.messages().encodeRequest(message);
             return new Call(
                     type.name(),
                     key,

@@ -123,7 +123,7 @@ public final class OpenSnapshot implements ClusterSnapshot {
         int version = service.queries().versionOf(query);
         scope.requireActive(service, version, /* isWrite= */ false);
         Bytes request =
-                new ServiceRequest(service.name(), key, service.queries().encode(query))
+                new ServiceRequest(service.name(), key, service.queries().encodeRequest(query))
                         .encode(version);
         SlotSet slots =
                 what == SnapshotQuery.Scope.KEY

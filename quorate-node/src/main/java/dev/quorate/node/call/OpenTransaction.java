@@ -65,7 +65,7 @@ final class OpenTransaction implements Transaction {
                     return apply(
                             service.name(),
                             copy,
-                            DataVersion.codec(service.commands(), field).encode(command),
+                            DataVersion.codec(service.commands(), field).encodeRequest(command),
                             field);
                 });
     }
@@ -82,7 +82,7 @@ final class OpenTransaction implements Transaction {
     @Override
     public <C, Q extends @Nullable Object, A extends @Nullable Object> A read(
             Service<C, Q, A> service, String key, Q query) {
-        return use(service, key, copy -> copy.query(service.queries().encode(query)));
+        return use(service, key, copy -> copy.query(service.queries().encodeRequest(query)));
     }
 
     @Override

@@ -66,7 +66,7 @@ public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable
     private Bytes encode(String key, C command, int version) {
         int field = DataVersion.of(version, cluster.version());
         Codec<C> codec = DataVersion.codec(service.commands(), field);
-        Bytes payload = codec.encode(command);
+        Bytes payload = codec.encodeRequest(command);
         try {
             var _ = codec.decode(payload);
         } catch (IllegalArgumentException malformed) {
@@ -82,7 +82,7 @@ public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable
             String key, Q query, ReadLevel level, Duration limit) {
         int version = service.queries().versionOf(query);
         Bytes payload =
-                new ServiceRequest(service.name(), key, service.queries().encode(query))
+                new ServiceRequest(service.name(), key, service.queries().encodeRequest(query))
                         .encode(version == 1 ? ServiceRequest.UNVERSIONED : version);
         return PositionedRead.of(
                 cluster,

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.util.ClassUtil;
@@ -13,6 +12,7 @@ import dev.quorate.service.Codec;
 import dev.quorate.service.UnknownField;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
+import java.time.DateTimeException;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -25,18 +25,14 @@ public final class ClientJson<T extends @Nullable Object> {
     private static final String TYPE = "type";
 
     private final ObjectMapper mapper;
-    private final ObjectReader reader;
+    private final InputReader input;
     private final Class<?> declared;
     private final Set<String> names = new LinkedHashSet<>();
     private final boolean namesClasses;
 
     private ClientJson(ObjectReader strict) {
         mapper = (ObjectMapper) strict.getAttributes().getAttribute(CompositeKeys.MAPPER);
-        reader =
-                strict.with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                        .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-                        .without(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-                        .with(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS);
+        input = InputReader.of(strict);
         declared = strict.getValueType().getRawClass();
         namesClasses = TypeCheck.of(mapper, strict.getValueType(), "a message").namesClasses();
         addNames(declared);
@@ -69,20 +65,21 @@ public final class ClientJson<T extends @Nullable Object> {
                     "its type has a Class or a type id that names a class, which a client must not"
                             + " choose; use a sealed interface");
         }
-        try (JsonParser in = parserOf(name, json.toByteArray())) {
-            T value = reader.readValue(in);
+        try (JsonParser in = parserOf(name, json)) {
+            T value = input.reader().readValue(in);
             if (value == null && declared != Void.class) {
                 throw new IllegalArgumentException("it is null");
             }
             return value;
-        } catch (IOException | UnknownField failure) {
+        } catch (IOException | UnknownField | DateTimeException | ArithmeticException failure) {
             throw new IllegalArgumentException(causeOf(failure), failure);
         }
     }
 
     /// Adds the property that selects a permitted class, and keeps the text of all numbers.
-    private JsonParser parserOf(String name, byte[] json) throws IOException {
-        JsonParser source = reader.createParser(json);
+    private JsonParser parserOf(String name, Bytes json) throws IOException {
+        input.requireSmallTokens(json);
+        JsonParser source = input.reader().createParser(json.toByteArray());
         if (!SealedTypes.isHierarchy(declared)
                 || name.equals(declared.getSimpleName())
                 || declared.isAnnotationPresent(JsonTypeInfo.class)) {
@@ -115,6 +112,8 @@ public final class ClientJson<T extends @Nullable Object> {
             // the rest of that message is advice for operators
             return String.valueOf(unknown.getMessage()).replaceFirst("\"\\. Run .*", "\"");
         }
-        return JsonCodec.cause((IOException) failure);
+        return failure instanceof IOException malformed
+                ? JsonCodec.cause(malformed)
+                : String.valueOf(failure.getMessage());
     }
 }

@@ -59,6 +59,14 @@ record JsonCodec<T extends @Nullable Object>(
     }
 
     @Override
+    public Bytes encodeRequest(T value) {
+        Bytes encoded = encodeUnchecked(value);
+        InputReader.of(reader).requireSmallNumbers(encoded);
+        check(value);
+        return encoded;
+    }
+
+    @Override
     public void encodeTo(T value, SnapshotWriter out) {
         write(
                 writer,

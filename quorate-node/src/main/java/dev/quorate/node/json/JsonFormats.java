@@ -183,7 +183,9 @@ public final class JsonFormats {
     }
 
     private static ObjectReader reader(ObjectMapper mapper, JavaType type) {
-        return mapper.readerFor(type).withAttribute(CompositeKeys.MAPPER, mapper);
+        return mapper.readerFor(type)
+                .withAttribute(CompositeKeys.MAPPER, mapper)
+                .withAttribute(InputReader.class, new InputReader(mapper, type));
     }
 
     private static ObjectWriter writer(ObjectMapper mapper, JavaType type) {

@@ -1,5 +1,6 @@
 package dev.quorate.tables.relation;
 
+import dev.quorate.entity.EntityLimits;
 import dev.quorate.node.Queries;
 import dev.quorate.query.Formats;
 import dev.quorate.tables.Column;
@@ -10,6 +11,7 @@ import dev.quorate.tables.Values;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.ClusterFeature;
+import java.math.BigDecimal;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -108,6 +110,14 @@ public final class Expr {
         }
         if (widened instanceof String text) {
             InvalidInput.requireUnicode("constant", text);
+        }
+        if (widened instanceof BigDecimal number
+                && Math.max(number.precision(), Math.abs((long) number.scale()))
+                        > EntityLimits.NUMBER_DIGITS) {
+            throw new InvalidInput(
+                    InvalidInput.Problem.OUT_OF_RANGE,
+                    "constant",
+                    "its digits or its scale exceed " + EntityLimits.NUMBER_DIGITS + ": round it");
         }
         return new Expr(Op.CONSTANT, List.of(), widened);
     }

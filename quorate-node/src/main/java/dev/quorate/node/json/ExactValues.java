@@ -1,0 +1,170 @@
+package dev.quorate.node.json;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.deser.std.StdScalarDeserializer;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.type.ArrayType;
+import com.fasterxml.jackson.databind.type.ReferenceType;
+import java.io.IOException;
+
+/// Makes Jackson's own deserializers refuse what they would change: see [InputScalars]. It is for
+/// requests only; stored values and log entries must be read as they always were.
+public final class ExactValues extends BeanDeserializerModifier {
+    private static final long serialVersionUID = 1L;
+
+    private ExactValues() {}
+
+    /// A copy of a mapper that checks its input.
+    public static ObjectMapper copyOf(ObjectMapper lenient) {
+        return lenient.copy()
+                .registerModule(
+                        new SimpleModule("quorate-exact")
+                                .setDeserializerModifier(new ExactValues()))
+                .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+                .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS);
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyDeserializer(
+            DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> reader) {
+        // the description of Long is that of long
+        Class<?> type = reader.handledType();
+        boolean isChecked =
+                (reader instanceof StdScalarDeserializer && type != String.class)
+                        || (type != null && JsonNode.class.isAssignableFrom(type));
+        return isChecked && isBuiltIn(reader) ? new ScalarReader(reader, type) : reader;
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyReferenceDeserializer(
+            DeserializationConfig config,
+            ReferenceType type,
+            BeanDescription bean,
+            JsonDeserializer<?> reader) {
+        return modifyDeserializer(config, bean, reader);
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyArrayDeserializer(
+            DeserializationConfig config,
+            ArrayType type,
+            BeanDescription bean,
+            JsonDeserializer<?> reader) {
+        return type.getContentType().isPrimitive() && isBuiltIn(reader)
+                ? new ScalarReader(reader, type.getRawClass())
+                : reader;
+    }
+
+    @Override
+    public KeyDeserializer modifyKeyDeserializer(
+            DeserializationConfig config, JavaType type, KeyDeserializer reader) {
+        if (!isBuiltIn(reader)
+                || type.isTypeOrSuperTypeOf(String.class)
+                || !type.getRawClass().getName().startsWith("java.")) {
+            return reader;
+        }
+        return new KeyDeserializer() {
+            @Override
+            public Object deserializeKey(String name, DeserializationContext context)
+                    throws IOException {
+                InputScalars.require(type.getRawClass(), name);
+                Object key = reader.deserializeKey(name, context);
+                if (key == null) {
+                    throw InputScalars.misfit(type.getRawClass(), name);
+                }
+                return key;
+            }
+        };
+    }
+
+    /// The application's deserializers have their own syntax.
+    private static boolean isBuiltIn(Object reader) {
+        return reader.getClass().getName().startsWith("com.fasterxml.jackson.");
+    }
+
+    /// Reads a scalar, a tree, an array of primitives, or a date as an array of its fields.
+    private static final class ScalarReader extends DelegatingDeserializer {
+        private static final long serialVersionUID = 1L;
+
+        private final Class<?> type;
+
+        ScalarReader(JsonDeserializer<?> reader, Class<?> type) {
+            super(reader);
+            this.type = type;
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
+            return new ScalarReader(reader, type);
+        }
+
+        @Override
+        public Object deserialize(JsonParser in, DeserializationContext context)
+                throws IOException {
+            if (JsonNode.class.isAssignableFrom(type)) {
+                if (in.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
+                    InputScalars.require(Number.class, in.getText());
+                }
+                return super.deserialize(elements(in, Number.class), context);
+            }
+            if (in.hasToken(JsonToken.START_ARRAY)
+                    && (type.isArray() || type.getPackageName().equals("java.time"))) {
+                return super.deserialize(
+                        elements(in, type.isArray() ? type.componentType() : int.class), context);
+            }
+            if (type.isArray() || !in.currentToken().isScalarValue()) {
+                return super.deserialize(in, context);
+            }
+            String text = in.getText();
+            boolean isNumber = in.currentToken().isNumeric();
+            InputScalars.require(type, text);
+            Object value = super.deserialize(in, context);
+            if (value == null || (isNumber && value instanceof Character)) {
+                throw InputScalars.misfit(type, text);
+            }
+            return value;
+        }
+
+        private JsonParser elements(JsonParser in, Class<?> element) {
+            return new JsonParserDelegate(in) {
+                @Override
+                public JsonToken nextToken() throws IOException {
+                    JsonToken token = super.nextToken();
+                    if (token != null
+                            && (type.isArray() ? token.isScalarValue() : token.isNumeric())) {
+                        InputScalars.require(element, getText());
+                    }
+                    return token;
+                }
+            };
+        }
+
+        @Override
+        public Object getNullValue(DeserializationContext context) throws JsonMappingException {
+            if (type.isPrimitive()) {
+                throw JsonMappingException.from(context, "null does not fit the type " + type);
+            }
+            return super.getNullValue(context);
+        }
+
+        /// An older client omits the fields that were added since.
+        @Override
+        public Object getAbsentValue(DeserializationContext context) throws JsonMappingException {
+            return getDelegatee().getAbsentValue(context);
+        }
+    }
+}

@@ -23,6 +23,8 @@ public enum PlainPortScenario implements CountingScenario {
     ///
     /// Checks rule L4.
     STORE_APART,
+    /// A node cannot serve its clients: [LeavingClients].
+    STORE_LEAVING,
     /// Data fills the disks: [FullDisks].
     FULL_DISKS;
 
@@ -41,6 +43,7 @@ public enum PlainPortScenario implements CountingScenario {
                     case STORE_GREEDY -> new GreedyClients(cluster);
                     case STORE_WIDE -> new WideRequests(cluster);
                     case STORE_APART -> new DisjointKeys(cluster);
+                    case STORE_LEAVING -> new LeavingClients(cluster);
                     case FULL_DISKS -> new FullDisks(cluster);
                 };
         cluster.create(
@@ -50,6 +53,7 @@ public enum PlainPortScenario implements CountingScenario {
                             CrossSlotScenario.STORE_LARGE.config(store.random);
                     case STORE_DOUBT, STORE_EXPIRY, STORE_APART, STORE_VIEW_READS ->
                             StoreScenario.STORE_CALM.config(store.random);
+                    case STORE_LEAVING -> ((LeavingClients) store).config();
                     case FULL_DISKS -> ((FullDisks) store).config();
                 },
                 Faults.NONE,

@@ -206,10 +206,10 @@ final class ProblemChecks {
     HealthMonitor monitorOf(NodeId node) {
         return monitors.computeIfAbsent(
                 store.process(node),
-                process -> process.node.startHealth(metadata -> sample(node, metadata)));
+                process -> process.node.startHealth(metadata -> sample(cluster, node, metadata)));
     }
 
-    private NodeSample sample(NodeId node, MetadataView metadata) {
+    static NodeSample sample(SimCluster cluster, NodeId node, MetadataView metadata) {
         return new NodeSample(
                 metadata,
                 "ready",

@@ -32,6 +32,14 @@ public interface Cluster {
         return null;
     }
 
+    /// Why this node has been unable to serve for seconds, while other nodes may be able to; empty
+    /// otherwise. Does not block.
+    ///
+    /// @hidden
+    default String whyClientsLeave() {
+        return "";
+    }
+
     /// Time and timers for code that retries requests to this cluster.
     default Scheduler scheduler() {
         return Scheduler.system();

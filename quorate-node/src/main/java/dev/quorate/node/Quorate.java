@@ -268,6 +268,12 @@ public final class Quorate implements Cluster, AutoCloseable {
         return parts.groupZero().growthRefusal(vshard);
     }
 
+    /// @hidden
+    @Override
+    public String whyClientsLeave() {
+        return health.whyClientsLeave();
+    }
+
     @Override
     public Shards shards() {
         return shards;
@@ -306,6 +312,11 @@ public final class Quorate implements Cluster, AutoCloseable {
             @Override
             public @Nullable String growthRefusal(VShardId vshard) {
                 return Quorate.this.growthRefusal(vshard);
+            }
+
+            @Override
+            public String whyClientsLeave() {
+                return health.whyClientsLeave();
             }
 
             @Override

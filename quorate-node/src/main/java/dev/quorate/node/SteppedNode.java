@@ -56,6 +56,7 @@ public final class SteppedNode implements Cluster {
     private final JobRunner transactions;
     private final Shards shards;
     private final LoadMeter load;
+    private @Nullable HealthMonitor health;
     private @Nullable Queries queries;
     private @Nullable ServiceBudget budget;
     private @Nullable EntityHost entities;
@@ -128,6 +129,11 @@ public final class SteppedNode implements Cluster {
     @Override
     public @Nullable String growthRefusal(VShardId vshard) {
         return zero.growthRefusal(vshard);
+    }
+
+    @Override
+    public String whyClientsLeave() {
+        return health == null ? "" : health.whyClientsLeave();
     }
 
     @Override
@@ -259,6 +265,7 @@ public final class SteppedNode implements Cluster {
                         load.refused(),
                         gateway.boundary()::failures);
         monitor.start();
+        health = monitor;
         return monitor;
     }
 

@@ -52,4 +52,11 @@ class PlainPortScenarioTest {
     void disksThatAreFullOfDataCanBeEmptied() {
         assertThat(PlainPortScenario.FULL_DISKS.count(2, 2)).containsKeys("EQUAL", "ONE_SMALL");
     }
+
+    @Test
+    @Tag("full")
+    void clientsLeaveOnlyANodeThatCannotServeThem() {
+        assertThat(PlainPortScenario.STORE_LEAVING.count(1, 12))
+                .containsKeys("CUT_OFF", "DISK", "CRASH", "ALL_DISKS");
+    }
 }

@@ -156,6 +156,7 @@ public final class CommandDispatcher extends RequestDispatcher {
 
     @Override
     public void followCluster() {
+        super.followCluster();
         var _ = clients.eventSetting().refresh();
         if (role == ListenerRole.PLAIN) {
             var _ = sentinel.refresh();

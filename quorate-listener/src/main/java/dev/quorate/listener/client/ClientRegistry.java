@@ -1,6 +1,7 @@
 package dev.quorate.listener.client;
 
 import dev.quorate.listener.request.AccessRules;
+import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.remote.RemoteCalls;
 import io.netty.channel.Channel;
@@ -206,6 +207,21 @@ public class ClientRegistry {
             }
         }
         return killed;
+    }
+
+    /// The event that ends a connection after its pending replies, so that its client uses another
+    /// node (ADR 98).
+    ///
+    /// @param isForAll otherwise it ends only the connections of subscribers and blocked clients
+    public record Eviction(String cause, boolean isForAll) {}
+
+    /// Passes an eviction to the connections of a listener.
+    public void evict(ListenerRole role, Eviction eviction) {
+        connected.forEach((session, channel) -> {
+            if (session.role() == role) {
+                channel.pipeline().fireUserEventTriggered(eviction);
+            }
+        });
     }
 
     /// Begins to close all connections.

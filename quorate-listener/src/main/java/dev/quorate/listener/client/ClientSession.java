@@ -190,6 +190,10 @@ public class ClientSession {
         return ending != null && ending.test(reply);
     }
 
+    ListenerRole role() {
+        return role;
+    }
+
     /// The next request begins.
     public void begin() {
         permit = null;

@@ -31,10 +31,14 @@ import dev.quorate.types.NodeId;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Shared state of the clients of one listener: cluster, command table and counters. Checks each
 /// request, and plans its execution. The store extends it by its commands. Thread-safe.
 public class RequestDispatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(RequestDispatcher.class);
+
     private final Cluster cluster;
     private final ListenerOptions options;
     private final ClientRegistry clients;
@@ -45,6 +49,7 @@ public class RequestDispatcher {
     private final ServerInfo serverInfo;
     private final RemoteCommands remote;
     private volatile Topology topology;
+    private volatile String whyClientsLeave = "";
 
     /// Creates the dispatcher of a listener without the store.
     ///
@@ -171,7 +176,26 @@ public class RequestDispatcher {
 
     /// Applies changes of the cluster that subscribers must learn without a request. To be called
     /// regularly; does not block.
-    public void followCluster() {}
+    public void followCluster() {
+        String cause = cluster.whyClientsLeave();
+        boolean isNew = whyClientsLeave.isEmpty();
+        whyClientsLeave = cause;
+        if (!cause.isEmpty()) {
+            if (isNew && role == ListenerRole.PLAIN) {
+                LOG.warn("Disconnecting the clients of the plain port: {}", cause);
+            }
+            clients.evict(
+                    role,
+                    new ClientRegistry.Eviction(
+                            cause, /* isForAll= */ isNew && role == ListenerRole.PLAIN));
+        }
+    }
+
+    /// Why a connection ends after a request that this node cannot serve; empty if it goes on.
+    /// Clients of the other ports choose their node by the slot map, and would only come back.
+    public String whyConnectionsEnd() {
+        return role == ListenerRole.PLAIN ? whyClientsLeave : "";
+    }
 
     /// Whether requests may exceed a log entry.
     protected boolean hasLargeRequests() {

@@ -51,7 +51,7 @@ public final class ClientInitializer {
                 new RequestDispatcher(cluster, options, clients, listener), CommandExecutor.NONE);
     }
 
-    RequestDispatcher dispatcher() {
+    public RequestDispatcher dispatcher() {
         return dispatcher;
     }
 

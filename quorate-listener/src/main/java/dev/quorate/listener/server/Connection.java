@@ -1,6 +1,7 @@
 package dev.quorate.listener.server;
 
 import dev.quorate.listener.client.ClientMemory;
+import dev.quorate.listener.client.ClientRegistry;
 import dev.quorate.listener.client.ClientSession;
 import dev.quorate.listener.client.LargeReservation;
 import dev.quorate.listener.client.ListenerOptions;
@@ -230,6 +231,26 @@ final class Connection extends ChannelInboundHandlerAdapter {
             ctx.close();
         } else if (event instanceof ChannelInputShutdownEvent) {
             endInput(ctx);
+        } else if (event instanceof ClientRegistry.Eviction(String cause, boolean isForAll)
+                && (isForAll || session.isBlocked() || session.subscriptions() > 0)) {
+            evict(ctx, cause);
+        }
+    }
+
+    /// Accepted requests still get their replies: a client would send them again (rule R21).
+    private void evict(ChannelHandlerContext ctx, String cause) {
+        if (ended) {
+            return;
+        }
+        if (pending.isEmpty()) {
+            end();
+            ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        } else {
+            last = pending.getLast();
+            var _ =
+                    session.unblock(
+                            new Reply.Failure("CLUSTERDOWN " + cause + "; try another node"));
+            advance(ctx);
         }
     }
 
@@ -464,6 +485,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         reservedBytes -= slot.reservedBytes();
         Objects.requireNonNull(intake).replied(slot.replyBytes());
         Reply reply = counted(slot);
+        if (!dispatcher.whyConnectionsEnd().isEmpty() && reply instanceof Reply.Unserved) {
+            last = pending.isEmpty() ? slot : pending.getLast();
+        }
         int start = out.readableBytes();
         if (!slot.isSilent()) {
             ReplyWriter.write(reply, slot.protocol(), out);

@@ -9,6 +9,7 @@ import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Holds back the requests of one connection until the users are known to be current: when it
@@ -19,8 +20,12 @@ final class LoginGate {
     private static final List<String> PRECONDITIONS =
             List.of("multi", "watch", "select", "readwrite", "reset");
 
+    /// Commands with which a client asks a sentinel.
+    private static final List<String> DISCOVERY = List.of("auth", "hello", "sentinel");
+
     private final Users users;
     private final ClientSession session;
+    private final Supplier<String> whyConnectionsEnd;
     private final Executor loop;
     private final Runnable wake;
     private boolean isAdmitted;
@@ -37,7 +42,13 @@ final class LoginGate {
     }
 
     /// @param wake runs on the event loop after a wait
-    LoginGate(Users users, ClientSession session, Executor loop, Runnable wake) {
+    LoginGate(
+            Users users,
+            ClientSession session,
+            Supplier<String> whyConnectionsEnd,
+            Executor loop,
+            Runnable wake) {
+        this.whyConnectionsEnd = whyConnectionsEnd;
         this.users = users;
         this.session = session;
         this.loop = loop;
@@ -47,7 +58,10 @@ final class LoginGate {
     /// Decides whether the client needs a password. As in Redis, that depends on the moment at
     /// which it connects.
     void open() {
-        confirm(/* isForRequest= */ false);
+        // a client that is to be sent away should not wait for that twice
+        if (whyConnectionsEnd.get().isEmpty()) {
+            confirm(/* isForRequest= */ false);
+        }
     }
 
     /// Whether a confirmation is under way.
@@ -58,6 +72,9 @@ final class LoginGate {
     /// Decides on the next request. After [Verdict#WAIT] it must be called with the same one.
     Verdict check(List<Bytes> request) {
         if (!isWaiting && verdict == null) {
+            if (is(request, "sentinel") && !whyConnectionsEnd.get().isEmpty()) {
+                return Verdict.REFUSE;
+            }
             if (isAdmitted && users.isRecent() && !isLogin(request)) {
                 return Verdict.PASS;
             }
@@ -75,8 +92,18 @@ final class LoginGate {
     /// otherwise they would run outside their transaction, or in another database.
     Plan refusal(List<Bytes> request) {
         session.begin();
+        String cause = whyConnectionsEnd.get();
+        if (!cause.isEmpty() && DISCOVERY.stream().anyMatch(command -> is(request, command))) {
+            // after any other error, some clients do not ask the next sentinel
+            return new Plan.FinalAnswer(
+                    new Reply.Failure("LOADING " + cause + "; try another node"));
+        }
+        // clients ignore errors of CLIENT at the start, and Quorate's own changes nodes by itself
+        boolean isEvicted =
+                !cause.isEmpty() && !is(request, "client") && !TaggedRequest.isRemote(request);
         boolean isFinal =
-                session.transaction().isOpen()
+                isEvicted
+                        || session.transaction().isOpen()
                         || PRECONDITIONS.stream().anyMatch(command -> is(request, command));
         Reply.AnyError unconfirmed = users.unconfirmed();
         Reply refusal =

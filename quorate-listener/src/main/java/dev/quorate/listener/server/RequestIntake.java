@@ -111,6 +111,7 @@ final class RequestIntake {
                 new LoginGate(
                         dispatcher.clients().users(),
                         session,
+                        dispatcher::whyConnectionsEnd,
                         loop,
                         () -> {
                             if (!ended) {

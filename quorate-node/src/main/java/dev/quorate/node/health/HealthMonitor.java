@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,9 @@ public final class HealthMonitor {
     private final Symptoms symptoms = new Symptoms();
     private final Operation operation = new Operation();
     private final AtomicReference<@Nullable Gathering> latest = new AtomicReference<>();
+    private final AtomicBoolean isJudging = new AtomicBoolean();
+    private boolean hadCause;
+    private volatile String whyClientsLeave = "";
     private volatile HostFacts.Source host = () -> HostFacts.NONE;
 
     private record Gathering(long begunNanos, CompletableFuture<ProblemList> list) {}
@@ -120,10 +124,41 @@ public final class HealthMonitor {
 
     private void sample() {
         try {
-            observe(samples.get(), host.jobs());
+            NodeSample sample = samples.get();
+            boolean isSuspect =
+                    !Probes.leaderless(observe(sample, host.jobs())).isEmpty()
+                            || Probes.diskHangs(sample.replicas())
+                            || cluster.view().groupOfVShard().isEmpty();
+            if (!isSuspect) {
+                judged("");
+            } else if (isJudging.compareAndSet(false, true)) {
+                scheduler.spawn(this::judge);
+            }
         } catch (RuntimeException failure) {
             LOG.warn("State of {} was not sampled", cluster.view().self(), failure);
         }
+    }
+
+    /// Blocks while it asks the other nodes. It reads no file, because the disk may hang.
+    private void judge() {
+        try {
+            List<HealthReport> reports = askOthers();
+            reports.addFirst(report(samples.get(), HostFacts.NONE, host.jobs()));
+            judged(Probes.whyClientsLeave(cluster.view(), reports));
+        } finally {
+            isJudging.set(false);
+        }
+    }
+
+    /// A cause counts from its second sample on: others may learn of a new leader a moment earlier.
+    private synchronized void judged(String cause) {
+        whyClientsLeave = hadCause ? cause : "";
+        hadCause = !cause.isEmpty();
+    }
+
+    /// See [Cluster#whyClientsLeave].
+    public String whyClientsLeave() {
+        return whyClientsLeave;
     }
 
     /// Sets the source of what only the program around the node has.
@@ -138,8 +173,12 @@ public final class HealthMonitor {
     }
 
     private HealthReport report(NodeSample sample) {
-        ClusterView view = cluster.view();
         HostFacts facts = host.facts();
+        return report(sample, facts, facts.jobs());
+    }
+
+    private HealthReport report(NodeSample sample, HostFacts facts, HostFacts.Jobs jobs) {
+        ClusterView view = cluster.view();
         long now = scheduler.nanos();
         return new HealthReport(
                 view.self().value(),
@@ -147,7 +186,7 @@ public final class HealthMonitor {
                 Duration.ofNanos(now - startedNanos).toSeconds(),
                 sample.troubles(),
                 sample.replicas(),
-                observe(sample, facts.jobs()),
+                observe(sample, jobs),
                 refused.lasting(now).stream()
                         .map(one ->
                                 new HealthReport.Refusal(
@@ -236,15 +275,7 @@ public final class HealthMonitor {
     }
 
     private ProblemList gather() {
-        NodeSample before = samples.get();
-        NodeId self = cluster.view().self();
-        List<HealthReport> reports =
-                ask(
-                        before.metadata().topology().nodes().stream()
-                                .map(NodeInfo::id)
-                                .filter(node ->
-                                        !node.equals(self) && !before.unreachable().contains(node))
-                                .toList());
+        List<HealthReport> reports = askOthers();
         NodeSample sample = samples.get();
         reports.addFirst(report(sample));
         Instant now = Instant.ofEpochMilli(scheduler.wallMicros() / 1_000);
@@ -254,7 +285,14 @@ public final class HealthMonitor {
                 reports);
     }
 
-    private List<HealthReport> ask(List<NodeId> nodes) {
+    private List<HealthReport> askOthers() {
+        NodeSample before = samples.get();
+        NodeId self = cluster.view().self();
+        List<NodeId> nodes =
+                before.metadata().topology().nodes().stream()
+                        .map(NodeInfo::id)
+                        .filter(node -> !node.equals(self) && !before.unreachable().contains(node))
+                        .toList();
         List<HealthReport> reports = new ArrayList<>();
         if (nodes.isEmpty() || !ClusterFeature.QUERIES.isIn(cluster.version())) {
             return reports;

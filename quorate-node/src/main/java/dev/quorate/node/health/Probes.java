@@ -92,6 +92,48 @@ final class Probes {
                         + ", but other nodes can";
     }
 
+    /// Why clients should leave a node (ADR 98). Neither an election nor a fault that the other
+    /// nodes are known to share is a reason.
+    ///
+    /// @param reports of the nodes that have answered, this node's first
+    static String whyClientsLeave(ClusterView view, List<HealthReport> reports) {
+        HealthReport own = reports.getFirst();
+        if (diskHangs(own.replicas())
+                && !reports.stream().allMatch(one -> diskHangs(one.replicas()))) {
+            return whyHung(own.replicas());
+        }
+        if (view.groupOfVShard().isEmpty()) {
+            return own.uptimeSeconds() * 1_000 < LEADERLESS_MILLIS
+                    ? ""
+                    : whyCatchingUp(view, own.replicas());
+        }
+        List<GroupId> leaderless = leaderless(own.symptoms());
+        // the larger side of a partition keeps its clients, even if it has lost some groups
+        boolean isMinority =
+                !reachesMajority(
+                        own,
+                        view.groups().stream()
+                                .flatMap(group -> group.replicas().stream())
+                                .distinct()
+                                .toList());
+        return isMinority
+                        && view.groups().stream()
+                                .anyMatch(group ->
+                                        leaderless.contains(group.id())
+                                                && !reachesMajority(own, group.replicas()))
+                ? "this node reaches no majority of the nodes"
+                : whyCutOff(leaderless, reports);
+    }
+
+    private static boolean reachesMajority(HealthReport own, List<NodeId> nodes) {
+        return 2
+                        * nodes.stream()
+                                .filter(node ->
+                                        own.millisOf(Symptoms.Kind.UNREACHABLE, node.value()) < 0)
+                                .count()
+                > nodes.size();
+    }
+
     /// The groups that would have no majority of current voters without a node.
     ///
     /// @param reports of the nodes that have answered

@@ -15,7 +15,7 @@ groups:
         for: 1m
         annotations: {summary: "A copied or emptied directory can split the cluster: run quorate health"}
       - alert: QuorateReplicasMissing
-        expr: max by (job, kind, severity) (quorate_problems{kind=~"replicas-missing|replica-stopped|replica-behind"}) > 0
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"replicas-missing|replica-stopped|replica-behind|data-damaged"}) > 0
         for: 5m
         annotations: {summary: "Groups lack replicas: run quorate health"}
       - alert: QuorateDiskHangs

@@ -21,6 +21,7 @@ module dev.quorate.core {
             dev.quorate.rows,
             dev.quorate.node;
     exports dev.quorate.boundary to
+            dev.quorate.rows,
             dev.quorate.entities,
             dev.quorate.node,
             dev.quorate.sim;

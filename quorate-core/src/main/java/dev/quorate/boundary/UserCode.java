@@ -100,7 +100,10 @@ public final class UserCode implements BiConsumer<String, Throwable> {
     /// The class and message of an exception; only the class if `getMessage` throws.
     public static String describe(Throwable failure) {
         try {
-            return failure.toString();
+            DamagedData damage = DamagedData.in(failure);
+            return damage == null
+                    ? failure.toString()
+                    : damage.getMessage() + "; `quorate health` names the repair";
         } catch (Throwable _) {
             return failure.getClass().getName();
         }

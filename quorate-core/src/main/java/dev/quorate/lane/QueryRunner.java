@@ -5,6 +5,7 @@ import dev.quorate.api.NotYet;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.QueryContext;
+import dev.quorate.boundary.DamagedData;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
@@ -193,7 +194,10 @@ final class QueryRunner {
             refuse(
                     query,
                     Code.QUERY_FAILED,
-                    "its state machine threw " + UserCode.describe(failure));
+                    (DamagedData.in(failure) == null
+                                    ? "its state machine threw "
+                                    : "this replica has ")
+                            + UserCode.describe(failure));
         } finally {
             open.code().clearInterrupt(OpenMachine.PLACE);
         }

@@ -7,6 +7,7 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.StorageFull;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.boundary.DamagedData;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeEffect.Apply;
@@ -587,6 +588,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
 
     private void fail(GroupId group, Throwable failure, NodeInput report) {
         log.error("State machine of " + group + " has failed on this node", failure);
+        if (DamagedData.in(failure) != null) {
+            code.in(group).accept("Replica stopped", failure);
+        }
         failed.add(group);
         OpenMachine machine = machines.remove(group);
         if (machine != null) {

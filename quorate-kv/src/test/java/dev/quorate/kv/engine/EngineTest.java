@@ -68,7 +68,7 @@ class EngineTest {
     }
 
     @Test
-    void sizesOfRangesAreEstimatedWithoutReadingThem() {
+    void sizesOfSmallRangesAreKnownAtOnce() {
         try (Engine engine = open(Kind.ROCKS)) {
             Random random = new Random(7);
             byte[] value = new byte[1 << 10];

@@ -1,10 +1,15 @@
 package dev.quorate.node.boundary;
 
+import dev.quorate.api.Outcome;
+import dev.quorate.boundary.DamagedData;
 import dev.quorate.boundary.UserCode;
+import dev.quorate.query.QueryFailure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,12 +38,27 @@ final class RecentFailures {
     private final LongSupplier clock;
     private final LinkedHashMap<String, Latest> byKind = new LinkedHashMap<>();
 
+    /// Listed until the node restarts, because the file stays damaged.
+    private final AtomicReference<@Nullable String> damage = new AtomicReference<>();
+
     RecentFailures(LongSupplier clock) {
         this.clock = clock;
     }
 
     /// Logs at most one failure of a kind per second.
     void add(String event, @Nullable Throwable cause) {
+        DamagedData damaged = DamagedData.in(cause);
+        if (damaged != null) {
+            if (damage.getAndSet(damaged.getMessage()) == null) {
+                LOG.error("Damaged data found: replace this node, or restore a backup", cause);
+            }
+            return;
+        }
+        if (cause instanceof QueryFailure lost && lost.outcome().code() == Outcome.Code.STOPPING) {
+            // a table with a damaged file stops its replica, which is reported
+            LOG.warn("{}: {}", event, lost.getMessage());
+            return;
+        }
         String kind =
                 NUMBERS.matcher(event).replaceAll("") + (cause == null ? "" : originOf(cause));
         String text = cause == null ? event : event + ": " + UserCode.describe(cause);
@@ -80,7 +100,7 @@ final class RecentFailures {
         return now;
     }
 
-    /// The latest failure of each kind.
+    /// The latest failure of each kind, and the message of the latest [DamagedData].
     synchronized List<String> list() {
         expire();
         Map<String, Long> counts = new LinkedHashMap<>();
@@ -88,6 +108,7 @@ final class RecentFailures {
         List<String> lines = new ArrayList<>();
         counts.forEach(
                 (text, count) -> lines.add(count > 1 ? text + " (" + count + " reports)" : text));
+        Optional.ofNullable(damage.get()).ifPresent(lines::add);
         return lines;
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.node.health;
 
+import dev.quorate.boundary.DamagedData;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.ServiceAlerts;
 import dev.quorate.node.health.Problem.Kind;
@@ -146,12 +147,22 @@ final class NodeProblems {
     private static void addFailures(HealthReport report, List<Problem> all) {
         for (String failure : Objects.requireNonNullElse(report.failures(), List.<String>of())) {
             all.add(
-                    Kind.APPLICATION_FAILED.warning(
-                            report.id(),
-                            "The application's code has failed on node %d. %s."
-                                    .formatted(report.node(), failure),
-                            "Correct the program; the node's log has the stack trace."));
+                    failure.startsWith(DamagedData.PREFIX)
+                            ? damage(report.id(), failure)
+                            : Kind.APPLICATION_FAILED.warning(
+                                    report.id(),
+                                    "The application's code has failed on node %d. %s."
+                                            .formatted(report.node(), failure),
+                                    "Correct the program; the node's log has the stack trace."));
         }
+    }
+
+    private static Problem damage(NodeId node, String found) {
+        return Kind.DATA_DAMAGED.critical(
+                node,
+                "Node %d has %s.".formatted(node.value(), found),
+                "Check its disk, and replace the node: stop it, run `quorate nodes remove %d`, and join one with an empty directory. If its groups have no majority without it, restore a backup instead."
+                        .formatted(node.value()));
     }
 
     private static Problem serviceMemory(NodeId node, String service, ServiceAlerts.Level level) {

@@ -37,6 +37,7 @@ public record Problem(
         SERVICE_MEMORY,
         WRITES_STALLED,
         APPLICATION_FAILED,
+        DATA_DAMAGED,
         CERTIFICATE_EXPIRES,
         SECURITY_DIFFERS,
         BUILDS_DIFFER,

@@ -3,10 +3,12 @@ package dev.quorate.node.boundary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.quorate.boundary.DamagedData;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class NodeBoundaryTest {
@@ -59,5 +61,19 @@ class NodeBoundaryTest {
                         }),
                 _ -> {});
         assertThat(interrupted).succeedsWithin(LIMIT).isEqualTo(false);
+    }
+
+    @Test
+    void damageStaysListedAsDamage() {
+        AtomicLong now = new AtomicLong();
+        NodeBoundary node = new NodeBoundary(now::get);
+
+        node.code()
+                .failed(
+                        "a query",
+                        new IllegalStateException(new DamagedData("7.blob", new IOException())));
+        now.set(2 * RecentFailures.LISTED_NANOS);
+
+        assertThat(node.failures()).containsExactly("damaged data: 7.blob");
     }
 }

@@ -28,7 +28,10 @@ public interface Engine extends RowSource, AutoCloseable {
     /// @throws EngineFailure if the store is unusable
     long removeRange(Bytes from, Bytes to);
 
-    /// Approximate sizes of the rows in ranges, without reading them; empty if they are not known.
+    /// Approximate sizes of the rows in ranges, before compression; empty while they are not known.
+    /// The ranges of all calls must be equal or disjoint.
+    ///
+    /// @throws EngineFailure once, after any thread has found damage
     default List<Long> sizes(List<Range> ranges) {
         return List.of();
     }

@@ -2,18 +2,18 @@ package dev.quorate.kv.engine;
 
 import dev.quorate.api.GoneBack;
 import dev.quorate.api.StorageFull;
+import dev.quorate.boundary.DamagedData;
 import dev.quorate.storage.SystemError;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,6 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
@@ -61,6 +60,15 @@ public final class RocksEngine implements Engine {
     private final AtomicLong writes = new AtomicLong();
     private final Object flushing = new Object();
     private final SpaceReclaimer reclaimer = new SpaceReclaimer(this::compact);
+    private final RangeSizes sizes = new RangeSizes(this::scanUncached, System::nanoTime);
+    private final SizeScanner scanner;
+    private final AtomicBoolean isDamaged = new AtomicBoolean();
+
+    /// The first damage, until [#sizes] has thrown it: a thread in the background may have found
+    /// it.
+    private final AtomicReference<@Nullable EngineFailure> unreportedDamage =
+            new AtomicReference<>();
+
     private volatile long flushed;
 
     /// The last write for which a flush was started.
@@ -96,6 +104,7 @@ public final class RocksEngine implements Engine {
                         Math.max(ROOM_BYTES_MIN, 2 * memory.memtableBytes()));
         this.blobs = new BlobCollector(db);
         blobs.wake();
+        this.scanner = new SizeScanner(sizes);
     }
 
     /// Opens or creates the store in `directory`.
@@ -115,8 +124,12 @@ public final class RocksEngine implements Engine {
             Files.createDirectories(directory.resolve(LOADS));
             return new RocksEngine(directory, memory);
         } catch (IOException | RocksDBException e) {
+            String remedy =
+                    isCorruption(e)
+                            ? ". Its data is damaged: replace this node, or restore a backup"
+                            : "";
             throw new EngineFailure(
-                    "cannot open the store in " + directory + ": " + e.getMessage(), e);
+                    "cannot open the store in " + directory + ": " + e.getMessage() + remedy, e);
         }
     }
 
@@ -152,27 +165,26 @@ public final class RocksEngine implements Engine {
 
     @Override
     public List<Long> sizes(List<Range> ranges) {
-        List<Slice> bounds = new ArrayList<>();
-        List<org.rocksdb.Range> asked = new ArrayList<>();
-        for (Range range : ranges) {
-            Slice from = new Slice(range.from().toByteArray());
-            Slice to = new Slice(range.to().toByteArray());
-            bounds.addAll(List.of(from, to));
-            asked.add(new org.rocksdb.Range(from, to));
+        EngineFailure damage = unreportedDamage.getAndSet(null);
+        if (damage != null) {
+            throw damage;
         }
-        try {
-            long[] sizes =
-                    db.<long[]>use(open ->
-                            open.getApproximateSizes(
-                                    asked,
-                                    SizeApproximationFlag.INCLUDE_FILES,
-                                    SizeApproximationFlag.INCLUDE_BLOB_FILES,
-                                    SizeApproximationFlag.INCLUDE_MEMTABLES));
-            return Arrays.stream(sizes).boxed().toList();
-        } catch (RocksDBException e) {
-            return List.of(); // readers and writers report a store that does not work
-        } finally {
-            bounds.forEach(Slice::close);
+        return sizes.of(ranges);
+    }
+
+    /// Brings the sizes up to date now.
+    void measureSizes() {
+        sizes.measureStale(() -> true);
+    }
+
+    /// Rows have arrived without a [WriteSet], between these keys inclusive.
+    void loaded(Bytes first, Bytes last) {
+        sizes.invalidate(first, last);
+    }
+
+    private void scanUncached(Range range, Visitor visitor) {
+        try (ReadOptions uncached = new ReadOptions().setFillCache(false)) {
+            scan(range.from(), range.to(), uncached, visitor);
         }
     }
 
@@ -242,7 +254,9 @@ public final class RocksEngine implements Engine {
     public long write(WriteSet set) {
         db.reopenIfStuck(this::recordLostWrites);
         try (WriteBatch batch = new WriteBatch()) {
+            RangeSizes.WriteTally tally = sizes.newTally();
             set.forEach((key, value) -> {
+                tally.add(key, value);
                 if (value == null) {
                     batch.delete(key);
                 } else {
@@ -252,6 +266,7 @@ public final class RocksEngine implements Engine {
             return db.use(open -> {
                 requireKept(set.after());
                 write(open, batch);
+                tally.written();
                 if (batch.hasDelete()) {
                     reclaimer.removed();
                 } else {
@@ -381,6 +396,7 @@ public final class RocksEngine implements Engine {
             batch.deleteRange(from.toByteArray(), to.toByteArray());
             return db.use(open -> {
                 write(open, batch);
+                sizes.invalidate(from, to);
                 reclaimer.removed();
                 return writes.incrementAndGet();
             });
@@ -463,6 +479,7 @@ public final class RocksEngine implements Engine {
 
     @Override
     public void close() {
+        scanner.close();
         reclaimer.close();
         blobs.close();
         flusher.close();
@@ -535,10 +552,14 @@ public final class RocksEngine implements Engine {
     /// A read that failed for lack of a file descriptor can be retried without reopening the
     /// database.
     private RuntimeException unread(String verb, RocksDBException cause) {
-        return SystemError.isOutOfDescriptors(cause.getMessage())
-                ? new StorageFull(
-                        "cannot " + verb + " the store in " + directory + ": " + cause.getMessage(),
-                        cause)
+        String sentence =
+                "cannot " + verb + " the store in " + directory + ": " + cause.getMessage();
+        if (SystemError.isOutOfDescriptors(cause.getMessage())) {
+            return new StorageFull(sentence, cause);
+        }
+        // a missing file or an unreadable sector
+        return hasCode(cause, Status.Code.IOError)
+                ? damaged(sentence, cause)
                 : failure(verb, cause);
     }
 
@@ -559,6 +580,25 @@ public final class RocksEngine implements Engine {
             db.stuck();
             return new StorageFull(sentence, cause);
         }
-        return new EngineFailure(sentence, cause);
+        return isCorruption(cause) ? damaged(sentence, cause) : new EngineFailure(sentence, cause);
+    }
+
+    private static boolean isCorruption(Exception cause) {
+        return hasCode(cause, Status.Code.Corruption);
+    }
+
+    private static boolean hasCode(Exception cause, Status.Code code) {
+        return cause instanceof RocksDBException failure
+                && failure.getStatus() != null
+                && failure.getStatus().getCode() == code;
+    }
+
+    private EngineFailure damaged(String sentence, Exception cause) {
+        DamagedData damage = new DamagedData(sentence, cause);
+        EngineFailure failure = new EngineFailure(DamagedData.PREFIX + sentence, damage);
+        if (isDamaged.compareAndSet(false, true)) {
+            unreportedDamage.set(failure);
+        }
+        return failure;
     }
 }

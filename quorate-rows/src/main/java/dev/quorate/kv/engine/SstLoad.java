@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.EnvOptions;
@@ -25,6 +26,7 @@ final class SstLoad implements Engine.Load {
     private final EnvOptions env = new EnvOptions().setBytesPerSync(RocksOptions.SYNC_BYTES);
     private final List<String> files = new ArrayList<>();
     private @Nullable SstFileWriter writer;
+    private Bytes first = Bytes.EMPTY;
     private @Nullable Bytes last;
     private long bytesOfFile;
 
@@ -42,6 +44,7 @@ final class SstLoad implements Engine.Load {
         if (before != null && RowOrder.UNSIGNED.compare(before, key) >= 0) {
             throw new IllegalArgumentException("a row is out of order");
         }
+        first = before == null ? key : first;
         last = key;
         try {
             SstFileWriter out = writer == null ? nextFile() : writer;
@@ -85,6 +88,7 @@ final class SstLoad implements Engine.Load {
                     open.ingestExternalFile(files, how);
                     return null;
                 });
+                engine.loaded(first, Objects.requireNonNull(last));
             }
         } catch (RocksDBException e) {
             throw failure(e);

@@ -15,11 +15,18 @@ import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.deser.std.JsonNodeDeserializer;
 import com.fasterxml.jackson.databind.deser.std.StdScalarDeserializer;
+import com.fasterxml.jackson.databind.module.SimpleDeserializers;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.type.ArrayType;
 import com.fasterxml.jackson.databind.type.ReferenceType;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /// Makes Jackson's own deserializers refuse what they would change: see [InputScalars]. It is for
 /// requests only; stored values and log entries must be read as they always were.
@@ -30,10 +37,16 @@ public final class ExactValues extends BeanDeserializerModifier {
 
     /// A copy of a mapper that checks its input.
     public static ObjectMapper copyOf(ObjectMapper lenient) {
+        SimpleModule module =
+                new SimpleModule("quorate-exact").setDeserializerModifier(new ExactValues());
+        // Jackson applies no modifier to trees
+        Map<Class<?>, JsonDeserializer<?>> trees = new HashMap<>();
+        for (Class<?> tree : List.of(JsonNode.class, ObjectNode.class, ArrayNode.class)) {
+            trees.put(tree, new ScalarReader(JsonNodeDeserializer.getDeserializer(tree), tree));
+        }
+        module.setDeserializers(new SimpleDeserializers(trees));
         return lenient.copy()
-                .registerModule(
-                        new SimpleModule("quorate-exact")
-                                .setDeserializerModifier(new ExactValues()))
+                .registerModule(module)
                 .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                 .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS);
     }
@@ -43,10 +56,8 @@ public final class ExactValues extends BeanDeserializerModifier {
             DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> reader) {
         // the description of Long is that of long
         Class<?> type = reader.handledType();
-        boolean isChecked =
-                (reader instanceof StdScalarDeserializer && type != String.class)
-                        || (type != null && JsonNode.class.isAssignableFrom(type));
-        return isChecked && isBuiltIn(reader) ? new ScalarReader(reader, type) : reader;
+        boolean isScalar = reader instanceof StdScalarDeserializer && type != String.class;
+        return isScalar && isBuiltIn(reader) ? new ScalarReader(reader, type) : reader;
     }
 
     @Override

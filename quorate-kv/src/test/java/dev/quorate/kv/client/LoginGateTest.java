@@ -192,4 +192,20 @@ class LoginGateTest {
             return restored;
         }
     }
+
+    @Test
+    void discoveryOnANodeThatClientsShouldLeaveEndsTheConnection() throws Exception {
+        Client subscriber = running.connect();
+        assertThat(subscriber.call("SUBSCRIBE news")).contains("subscribe");
+        store.isCutOff = true;
+        running.cluster().leavingCause = "it is cut off";
+        assertThat(subscriber.ended()).isTrue();
+
+        for (String command : List.of("CLUSTER SLOTS", "AUTH secret", "HELLO 3")) {
+            Client client = running.connect();
+            assertThat(client.call("PING")).isEqualTo("+PONG");
+            assertThat(client.call(command)).startsWith("-LOADING it is cut off");
+            assertThat(client.ended()).isTrue();
+        }
+    }
 }

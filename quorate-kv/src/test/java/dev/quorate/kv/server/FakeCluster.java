@@ -417,4 +417,12 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
         thread.shutdownNow();
         machines.close();
     }
+
+    /// What [#whyClientsLeave] returns.
+    public volatile String leavingCause = "";
+
+    @Override
+    public String whyClientsLeave() {
+        return leavingCause;
+    }
 }

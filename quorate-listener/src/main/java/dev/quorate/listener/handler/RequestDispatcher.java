@@ -191,10 +191,15 @@ public class RequestDispatcher {
         }
     }
 
-    /// Why a connection ends after a request that this node cannot serve; empty if it goes on.
-    /// Clients of the other ports choose their node by the slot map, and would only come back.
-    public String whyConnectionsEnd() {
-        return role == ListenerRole.PLAIN ? whyClientsLeave : "";
+    /// See [Cluster#whyClientsLeave].
+    public String whyClientsLeave() {
+        return whyClientsLeave;
+    }
+
+    /// Whether a connection ends after a request that this node cannot serve. Clients of the other
+    /// ports choose their node by the slot map, and would only come back.
+    public boolean endsUnservedConnections() {
+        return role == ListenerRole.PLAIN && !whyClientsLeave.isEmpty();
     }
 
     /// Whether requests may exceed a log entry.

@@ -485,7 +485,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         reservedBytes -= slot.reservedBytes();
         Objects.requireNonNull(intake).replied(slot.replyBytes());
         Reply reply = counted(slot);
-        if (!dispatcher.whyConnectionsEnd().isEmpty() && reply instanceof Reply.Unserved) {
+        if (dispatcher.endsUnservedConnections() && reply instanceof Reply.Unserved) {
             last = pending.isEmpty() ? slot : pending.getLast();
         }
         int start = out.readableBytes();

@@ -3,13 +3,13 @@ package dev.quorate.listener.server;
 import dev.quorate.listener.client.ClientSession;
 import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.client.Users;
+import dev.quorate.listener.handler.RequestDispatcher;
 import dev.quorate.listener.remote.TaggedRequest;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Holds back the requests of one connection until the users are known to be current: when it
@@ -20,12 +20,12 @@ final class LoginGate {
     private static final List<String> PRECONDITIONS =
             List.of("multi", "watch", "select", "readwrite", "reset");
 
-    /// Commands with which a client asks a sentinel.
-    private static final List<String> DISCOVERY = List.of("auth", "hello", "sentinel");
+    /// Commands with which a client asks which node to use.
+    private static final List<String> DISCOVERY = List.of("auth", "hello", "sentinel", "cluster");
 
     private final Users users;
     private final ClientSession session;
-    private final Supplier<String> whyConnectionsEnd;
+    private final RequestDispatcher dispatcher;
     private final Executor loop;
     private final Runnable wake;
     private boolean isAdmitted;
@@ -42,14 +42,9 @@ final class LoginGate {
     }
 
     /// @param wake runs on the event loop after a wait
-    LoginGate(
-            Users users,
-            ClientSession session,
-            Supplier<String> whyConnectionsEnd,
-            Executor loop,
-            Runnable wake) {
-        this.whyConnectionsEnd = whyConnectionsEnd;
-        this.users = users;
+    LoginGate(RequestDispatcher dispatcher, ClientSession session, Executor loop, Runnable wake) {
+        this.dispatcher = dispatcher;
+        this.users = dispatcher.clients().users();
         this.session = session;
         this.loop = loop;
         this.wake = wake;
@@ -59,7 +54,7 @@ final class LoginGate {
     /// which it connects.
     void open() {
         // a client that is to be sent away should not wait for that twice
-        if (whyConnectionsEnd.get().isEmpty()) {
+        if (dispatcher.whyClientsLeave().isEmpty()) {
             confirm(/* isForRequest= */ false);
         }
     }
@@ -72,7 +67,7 @@ final class LoginGate {
     /// Decides on the next request. After [Verdict#WAIT] it must be called with the same one.
     Verdict check(List<Bytes> request) {
         if (!isWaiting && verdict == null) {
-            if (is(request, "sentinel") && !whyConnectionsEnd.get().isEmpty()) {
+            if (dispatcher.endsUnservedConnections() && is(request, "sentinel")) {
                 return Verdict.REFUSE;
             }
             if (isAdmitted && users.isRecent() && !isLogin(request)) {
@@ -92,15 +87,17 @@ final class LoginGate {
     /// otherwise they would run outside their transaction, or in another database.
     Plan refusal(List<Bytes> request) {
         session.begin();
-        String cause = whyConnectionsEnd.get();
+        String cause = dispatcher.whyClientsLeave();
         if (!cause.isEmpty() && DISCOVERY.stream().anyMatch(command -> is(request, command))) {
-            // after any other error, some clients do not ask the next sentinel
+            // after any other error, some clients do not ask the next node
             return new Plan.FinalAnswer(
                     new Reply.Failure("LOADING " + cause + "; try another node"));
         }
         // clients ignore errors of CLIENT at the start, and Quorate's own changes nodes by itself
         boolean isEvicted =
-                !cause.isEmpty() && !is(request, "client") && !TaggedRequest.isRemote(request);
+                dispatcher.endsUnservedConnections()
+                        && !is(request, "client")
+                        && !TaggedRequest.isRemote(request);
         boolean isFinal =
                 isEvicted
                         || session.transaction().isOpen()

@@ -109,9 +109,8 @@ final class RequestIntake {
                         Limits.REQUEST_ARGUMENTS_MAX, dispatcher.options().requestBytesMax());
         gate =
                 new LoginGate(
-                        dispatcher.clients().users(),
+                        dispatcher,
                         session,
-                        dispatcher::whyConnectionsEnd,
                         loop,
                         () -> {
                             if (!ended) {

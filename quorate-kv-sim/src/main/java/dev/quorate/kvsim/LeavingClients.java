@@ -111,7 +111,7 @@ final class LeavingClients extends PlainPortStore {
         for (Watched one : watched) {
             boolean isOpen = !nodes().contains(one.node()) || one.channel().isOpen();
             require(
-                    isLeft && one.node().equals(victim) ? !isOpen || one.mayStay() : isOpen,
+                    (isLeft && one.node().equals(victim)) ? (!isOpen || one.mayStay()) : isOpen,
                     "after %s of %s, the client of `%s` on %s is %s"
                             .formatted(
                                     fault,
@@ -130,6 +130,7 @@ final class LeavingClients extends PlainPortStore {
 
     private void requireNewClientsLeave(NodeId victim) {
         RespChannel discovery = send(victim, "sentinel masters");
+        send(victim, ListenerRole.CLUSTER, "cluster slots", /* mayStay= */ false);
         RespChannel operator = send(victim, ListenerRole.PLAIN, "ping", /* mayStay= */ true);
         cluster.simulation().run(Duration.ofSeconds(1));
         require(

@@ -2,6 +2,9 @@ package dev.quorate.kvsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +59,10 @@ class PlainPortScenarioTest {
     @Test
     @Tag("full")
     void clientsLeaveOnlyANodeThatCannotServeThem() {
-        assertThat(PlainPortScenario.STORE_LEAVING.count(1, 12))
-                .containsKeys("CUT_OFF", "DISK", "CRASH", "ALL_DISKS");
+        Set<String> faults = new TreeSet<>(List.of("CUT_OFF", "DISK", "CRASH", "ALL_DISKS"));
+        for (int seed = 1; seed <= 64 && !faults.isEmpty(); seed++) {
+            faults.removeAll(PlainPortScenario.STORE_LEAVING.count(seed, 1).keySet());
+        }
+        assertThat(faults).isEmpty();
     }
 }

@@ -201,7 +201,7 @@ class LoginGateTest {
         running.cluster().leavingCause = "it is cut off";
         assertThat(subscriber.ended()).isTrue();
 
-        for (String command : List.of("CLUSTER SLOTS", "AUTH secret", "HELLO 3")) {
+        for (String command : List.of("CLUSTER SLOTS", "AUTH secret", "HELLO 3", "INFO")) {
             Client client = running.connect();
             assertThat(client.call("PING")).isEqualTo("+PONG");
             assertThat(client.call(command)).startsWith("-LOADING it is cut off");

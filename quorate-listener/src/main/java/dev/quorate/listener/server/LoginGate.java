@@ -5,6 +5,7 @@ import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.client.Users;
 import dev.quorate.listener.handler.RequestDispatcher;
 import dev.quorate.listener.remote.TaggedRequest;
+import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.List;
@@ -21,7 +22,8 @@ final class LoginGate {
             List.of("multi", "watch", "select", "readwrite", "reset");
 
     /// Commands with which a client asks which node to use.
-    private static final List<String> DISCOVERY = List.of("auth", "hello", "sentinel", "cluster");
+    private static final List<String> DISCOVERY =
+            List.of("auth", "hello", "sentinel", "cluster", "info");
 
     private final Users users;
     private final ClientSession session;
@@ -67,7 +69,7 @@ final class LoginGate {
     /// Decides on the next request. After [Verdict#WAIT] it must be called with the same one.
     Verdict check(List<Bytes> request) {
         if (!isWaiting && verdict == null) {
-            if (dispatcher.endsUnservedConnections() && is(request, "sentinel")) {
+            if (!dispatcher.whyClientsLeave().isEmpty() && asksForRoutes(request)) {
                 return Verdict.REFUSE;
             }
             if (isAdmitted && users.isRecent() && !isLogin(request)) {
@@ -137,6 +139,19 @@ final class LoginGate {
         if (isForRequest) {
             verdict = isCurrent ? Verdict.PASS : Verdict.REFUSE;
         }
+    }
+
+    /// The reply of a node that is cut off would lead the client back to that node.
+    private boolean asksForRoutes(List<Bytes> request) {
+        return switch (dispatcher.role()) {
+            case PLAIN -> is(request, "sentinel");
+            case CLUSTER ->
+                    is(request, "cluster")
+                            && request.size() == 2
+                            && List.of("slots", "shards")
+                                    .contains(CommandSpec.lower(request.get(1)));
+            case REPLICA -> false;
+        };
     }
 
     private static boolean isLogin(List<Bytes> request) {

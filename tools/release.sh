@@ -36,6 +36,10 @@ assemble() { # DIRECTORY [MAVEN_ARGUMENT...]: builds the exported sources into i
     maven -Prelease deploy -DaltDeploymentRepository="release::file://$staged/maven" "$@"
     # It has the time of the build, and only version ranges need it.
     find "$staged" -name 'maven-metadata.xml*' -delete
+    # So have the names of a snapshot's files. Without metadata, Maven and Gradle ask for the plain ones.
+    find "$staged" -path '*-SNAPSHOT/*' -type f | sort | while IFS= read -r file; do
+        mv "$file" "$(sed -E 's/-[0-9]{8}\.[0-9]{6}-[0-9]+/-SNAPSHOT/' <<<"$file")"
+    done
     version=$(basename "$(dirname "$(find "$staged" -name 'quorate-app-*.pom')")")
     cp quorate-app/target/quorate-"$version".{tar.gz,zip} quorate-app/target/quorate_*.deb LICENSE \
         quorate-app/target/documents/THIRD-PARTY-NOTICES.txt "$staged"
@@ -87,6 +91,7 @@ case $command in
             fail "name your namespace and the https address of the Git repository: ./build signed-release NAMESPACE URL" 64
         [ -n "$(gpg --list-secret-keys --with-colons 2>/dev/null)" ] || fail "GnuPG has no secret key to sign with."
         [ -z "$(git status --porcelain)" ] || fail "the checks would not run on the commit that is signed. Commit or remove your changes."
+        ! grep -q -- '-SNAPSHOT</version>' pom.xml || fail "this is a snapshot. Set the version of the release first."
         ./build all || fail "a release needs a complete run without a failure." 1
         export_sources
         name_owner "$1" "${2%.git}"

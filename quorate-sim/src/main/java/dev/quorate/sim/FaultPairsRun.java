@@ -100,7 +100,8 @@ final class FaultPairsRun {
         NodeId leader = simulation.leader(clients.groups().getFirst()).orElseThrow();
         List<Fault> all = List.of(Fault.values());
         List<Runnable> strikes = new ArrayList<>();
-        Fault first = random.pick(random.chance(0.8) ? all.subList(0, Fault.DOWN.ordinal()) : all);
+        Fault first =
+                random.pick(random.chance(0.8) ? all.subList(0, all.indexOf(Fault.DOWN)) : all);
         strikes.add(() -> strike(leader, first));
         List<NodeId> others = clients.nodes();
         others.remove(leader);
@@ -114,6 +115,13 @@ final class FaultPairsRun {
                     random.pick(
                             isShared ? List.of(Fault.SLOW_NOW_AND_THEN, Fault.SLOW_JOURNAL) : all);
             strikes.add(() -> strike(node, fault));
+        }
+        if (first.compareTo(Fault.DOWN) < 0 && random.chance(0.6)) {
+            // the leader hangs only when the followers' faults have shown
+            while (strikes.size() > 1) {
+                strikes.removeLast().run();
+            }
+            write(Duration.ofSeconds(6));
         }
         while (!strikes.isEmpty()) {
             strikes.remove(random.nextInt(strikes.size())).run();

@@ -131,9 +131,32 @@ final class FormationRun {
         }
         runFor(random.nextLong(4 * SECOND));
         heal();
+        awaitWhole();
+        if (isWhole() && machines.size() > list.size() && random.nextBoolean()) {
+            emptyFounders();
+            awaitWhole();
+        }
+    }
+
+    /// All founders lose their disks at once, sometimes behind a partition; sometimes the later
+    /// nodes follow.
+    private void emptyFounders() {
+        boolean isCutOff = random.chance(0.25);
+        for (FormingMachine founder : machines.subList(0, list.size())) {
+            founder.side = isCutOff ? 1 : 0;
+            reinstall(founder);
+        }
+        runFor(random.nextLong(3 * Formation.OBJECTION_NANOS));
+        if (random.chance(0.25)) {
+            machines.subList(list.size(), machines.size()).forEach(this::reinstall);
+        }
+        heal();
+    }
+
+    private void awaitWhole() {
         long untilNanos = now() + CALM_NANOS_MAX;
         // replies from before the end of the faults may still arrive
-        runFor(3 * Formation.ROUND_NANOS);
+        runFor(Math.max(Formation.ROUND_NANOS, disturbedNanos - now()));
         while (!isWhole() && !needsOperator()) {
             if (now() > untilNanos) {
                 throw world.stuck("the nodes did not form one whole cluster: " + describe());

@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import static dev.quorate.raft.RaftConfig.Timing.CLOCK_DRIFT_PERCENT_MAX;
 import static dev.quorate.raft.RaftConfig.Timing.CLOCK_SKEW_MICROS_MAX;
 
 import dev.quorate.metadata.MetadataView;
@@ -98,7 +99,9 @@ final class Clocks {
             samples.clear();
             jumpedNanos = now.nanos();
             nextNanos = now.nanos();
-            long correction = estimate.correctionMicros() - outran;
+            // after a long pause, a fast monotonic clock looks like a wall clock that was set back
+            boolean mayBeDrift = outran < 0 && -outran <= ranMicros * CLOCK_DRIFT_PERCENT_MAX / 100;
+            long correction = estimate.correctionMicros() - (mayBeDrift ? 0 : outran);
             publish(new RaftInput.Clock(correction, estimate.off(), estimate.known()));
         }
     }

@@ -186,6 +186,24 @@ class ClocksTest {
     }
 
     @Test
+    void driftDuringALongPauseDoesNotAdvanceLogTime() {
+        ask(3, 0L, 0L);
+
+        pass(HOUR_MICROS);
+        nanos += 60_000_000_000L;
+        begin();
+
+        assertThat(clocks.estimate()).isEqualTo(Clock.RIGHT);
+
+        // more than drift explains
+        pass(HOUR_MICROS);
+        wallMicros -= HOUR_MICROS;
+        begin();
+
+        assertThat(clocks.estimate().correctionMicros()).isEqualTo(HOUR_MICROS);
+    }
+
+    @Test
     void aRequestIsAnsweredWithTheUncorrectedClock() {
         ask(3, HOUR_MICROS, HOUR_MICROS);
         begin();

@@ -1,5 +1,6 @@
 import dev.quorate.kvsim.StoreSimMain;
 import dev.quorate.sim.Scenario;
+import dev.quorate.sim.world.Variant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -7,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.platform.engine.Filter;
@@ -98,7 +99,7 @@ final class Attack {
     private void check(String name) {
         String[] words = name.split(" ");
         if (words[0].equals("sim")) {
-            play(words[1], Long.parseUnsignedLong(words[2].substring(2), 16));
+            play(words[1], words[2]);
         } else if (words[0].equals("test") && isCompiled(words[1])) {
             PostDiscoveryFilter named =
                     test ->
@@ -212,15 +213,16 @@ final class Attack {
                 .forEach(words -> check("sim " + words[0] + " " + words[1]));
         for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
             for (String scenario : scenarios) {
-                play(scenario, seed);
+                play(scenario, "0x%x@%d".formatted(seed, Variant.EDITION));
             }
         }
     }
 
-    private void play(String label, long seed) {
+    private void play(String label, String seed) {
         Scenario ofRaft = Scenario.named(label).orElse(null);
-        LongConsumer run = ofRaft == null ? StoreSimMain.scenario(label)::run : ofRaft::run;
-        running = new Running("sim " + label + " 0x" + Long.toHexString(seed), System.nanoTime());
+        Consumer<String> run =
+                ofRaft == null ? StoreSimMain.scenario(label)::replay : ofRaft::replay;
+        running = new Running("sim " + label + " " + seed, System.nanoTime());
         try {
             run.accept(seed);
         } catch (RuntimeException | Error violation) {

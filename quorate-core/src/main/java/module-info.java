@@ -65,7 +65,8 @@ module dev.quorate.core {
     exports dev.quorate.shard to
             dev.quorate.kv,
             dev.quorate.rows,
-            dev.quorate.node;
+            dev.quorate.node,
+            dev.quorate.sim;
     exports dev.quorate.swim to
             dev.quorate.node,
             dev.quorate.sim;

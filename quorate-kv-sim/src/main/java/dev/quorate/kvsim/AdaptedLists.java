@@ -74,6 +74,13 @@ final class AdaptedLists {
     private void run() {
         SimCluster cluster = program.cluster;
         // the time of each simulated cluster begins anew
+        Duration behind =
+                Duration.ofNanos(
+                        1_000 * (backup.stampMicros() - cluster.simulation().trueTimeMicros()));
+        if (cluster.isHarsh() && behind.toSeconds() > 0) {
+            program.nodes().forEach(node -> cluster.simulation().pause(node, behind));
+            cluster.simulation().run(behind);
+        }
         cluster.await(
                 "the time of the backup",
                 ClusterRest.LIMIT,

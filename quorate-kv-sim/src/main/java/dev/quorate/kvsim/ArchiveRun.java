@@ -113,6 +113,9 @@ final class ArchiveRun {
         }
         bank.repeat(
                 Duration.ofMillis(random.pick(List.of(200, 1_000))), new MoveOperator(bank)::act);
+        if (cluster.isHarsh()) {
+            bank.repeat(Duration.ofMillis(300), bank::transferAtOnce);
+        }
         reader.start();
         disturb();
         end();

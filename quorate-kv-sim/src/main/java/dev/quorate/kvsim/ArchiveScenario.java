@@ -53,7 +53,7 @@ public enum ArchiveScenario implements CountingScenario {
                                         Faults.crashes(random),
                                         Faults.partitions(random)))
                         : StoreScenario.drawFaults(random);
-        cluster.create(bank, config, faults, 1, ClusterVersion.LATEST);
+        cluster.create(bank, config, faults, 1, cluster.drawBuild(ClusterVersion.V5));
         return bank.play("the archive", run::play);
     }
 }

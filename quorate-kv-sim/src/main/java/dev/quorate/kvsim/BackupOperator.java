@@ -55,15 +55,19 @@ final class BackupOperator {
             after(RedisCall.FLUSHALL, process -> restore(process, backup));
             store.cluster.after(store.random.nextLong(400_000_000), () -> store.isQuiet = false);
             if (store.random.chance(0.2)) {
-                running++;
-                store.cluster.after(
-                        store.random.nextLong(200_000_000),
-                        () -> {
-                            running--;
-                            run(this::cancel);
-                        });
+                cancelWithin(200_000_000);
             }
         }
+    }
+
+    private void cancelWithin(long nanos) {
+        running++;
+        store.cluster.after(
+                store.random.nextLong(nanos),
+                () -> {
+                    running--;
+                    run(this::cancel);
+                });
     }
 
     private void after(RedisCall call, Consumer<StoreProcess> operation) {
@@ -208,6 +212,9 @@ final class BackupOperator {
                         backup.manifest());
         long number = restore.number();
         store.oracle.restores.put(number, backup.content());
+        if (store.cluster.isHarsh() && store.random.chance(0.4)) {
+            cancelWithin(20_000_000);
+        }
         for (VShardId vshard : CommandMix.VSHARDS) {
             restore.load(vshard, backup.pieces().get(vshard.value()), backup.stampMicros());
         }

@@ -44,7 +44,7 @@ public enum BankScenario implements CountingScenario {
                 sizes.config(bank.random),
                 isCalm ? Faults.NONE : StoreScenario.drawFaults(bank.random),
                 SECONDS,
-                ClusterVersion.LATEST);
+                cluster.drawBuild(ClusterVersion.V5));
         return bank.play("the bank", () -> run(bank, isCalm));
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.kvsim;
 import dev.quorate.client.core.CallEnd;
 import dev.quorate.client.core.ChangeStream;
 import dev.quorate.client.core.ClientCommand;
+import dev.quorate.client.core.RetriedCall;
 import dev.quorate.client.resp.RespValue;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityHandle;
@@ -173,23 +174,34 @@ final class ClientLists {
         long limitNanos =
                 1_000_000 * (isCalm ? 10_000 : program.random.pick(List.of(300L, 3_000L, 10_000L)));
         open.merge(client, 1, Integer::sum);
-        client.step(core ->
-                core.call(
-                        command,
-                        limitNanos,
-                        end -> {
-                            open.merge(client, -1, Integer::sum);
-                            cluster.event(client.name + " " + command.words() + ": " + end);
-                            program.count(end.getClass().getSimpleName());
-                            boolean isMalformed =
-                                    end instanceof CallEnd.NotApplied(String code, String sentence)
-                                            && !code.equals("TRYAGAIN")
-                                            && !sentence.startsWith("EXPIRED");
-                            if (isMalformed || (isCalm && !(end instanceof CallEnd.Replied))) {
-                                throw cluster.unsafe(command.words() + " has ended with " + end);
+        boolean[] hasEnded = {false};
+        Consumer<CallEnd> ended =
+                end -> {
+                    hasEnded[0] = true;
+                    open.merge(client, -1, Integer::sum);
+                    cluster.event(client.name + " " + command.words() + ": " + end);
+                    program.count(end.getClass().getSimpleName());
+                    boolean isMalformed =
+                            end instanceof CallEnd.NotApplied(String code, String sentence)
+                                    && !code.equals("TRYAGAIN")
+                                    && !sentence.startsWith("EXPIRED");
+                    if (isMalformed || (isCalm && !(end instanceof CallEnd.Replied))) {
+                        throw cluster.unsafe(command.words() + " has ended with " + end);
+                    }
+                    listener.accept(end);
+                };
+        client.step(core -> {
+            RetriedCall call = core.call(command, limitNanos, ended);
+            if (command.kind() == ClientCommand.Kind.WRITE) {
+                cluster.mayAbandon(() ->
+                        client.step(_ -> {
+                            if (!hasEnded[0]) {
+                                call.cancel();
+                                open.merge(client, -1, Integer::sum);
                             }
-                            listener.accept(end);
                         }));
+            }
+        });
     }
 
     private void write(SimClient client, long signed, List<String> keys, String... words) {

@@ -57,6 +57,7 @@ final class ClientLocks {
                         core.claim(
                                 new SessionClaim.Spec(kind, name, "", waitNanos, 10 * SECOND),
                                 contender));
+        cluster.mayAbandon(() -> client.step(_ -> contender.release()));
     }
 
     /// Waits until no running client waits or holds for a limited time: a claim that was left

@@ -86,7 +86,7 @@ public enum ClientScenario implements CountingScenario {
                     config,
                     isCalm ? Faults.NONE : StoreScenario.drawFaults(random),
                     SECONDS,
-                    ClusterVersion.LATEST);
+                    cluster.drawBuild(ClusterVersion.V5));
             ports.awaitNodes();
             for (int i = 0; i < 3; i++) {
                 addClient();

@@ -55,7 +55,7 @@ public enum CrossSlotScenario implements CountingScenario {
                 config(store.random),
                 isCalm ? Faults.NONE : StoreScenario.drawFaults(store.random),
                 1,
-                ClusterVersion.LATEST);
+                cluster.drawBuild(ClusterVersion.V5));
         return store.play("the store", () -> run(store));
     }
 

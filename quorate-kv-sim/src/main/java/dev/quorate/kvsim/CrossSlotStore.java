@@ -158,6 +158,7 @@ final class CrossSlotStore extends SimProgram {
             if (channel != null && !calls.isEmpty()) {
                 calls.forEach(this::begin);
                 channel.send(large == null ? calls : calls.stream().map(large::padded).toList());
+                cluster.mayAbandon(this::abandon);
                 receive();
             }
         }
@@ -180,13 +181,24 @@ final class CrossSlotStore extends SimProgram {
             pending.add(next);
         }
 
+        private void abandon() {
+            if (channel != null && unknown < UNKNOWN_MAX) {
+                channel.close();
+                disconnected();
+            }
+        }
+
+        private void disconnected() {
+            process = null;
+            channel = null;
+            watch = null;
+            unknown += (int) pending.stream().filter(one -> !one.isRead()).count();
+            pending.clear();
+        }
+
         void receive() {
             if (process != null && !process.isUp()) {
-                process = null;
-                channel = null;
-                watch = null;
-                unknown += (int) pending.stream().filter(one -> !one.isRead()).count();
-                pending.clear();
+                disconnected();
             }
             if (channel != null && !pending.isEmpty()) {
                 channel.receive()

@@ -178,7 +178,7 @@ final class EntityClients {
                         program.call(
                                 /* needsUpgraded= */ false,
                                 node -> node.entities().ref(type, key).once(id).ask(run));
-        Seen first = send.get();
+        Seen first = program.repeatingFailure(send);
         if (!first.equals(send.get())) {
             throw cluster.unsafe("an idempotency key has two results");
         }

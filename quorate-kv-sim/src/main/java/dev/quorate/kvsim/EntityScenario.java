@@ -9,6 +9,7 @@ import dev.quorate.sim.SimConfig;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -69,6 +70,7 @@ public enum EntityScenario implements CountingScenario {
                                 ? Entities.of(clients.type, EvolvingEntity.OLD)
                                 : after,
                         after);
+        program.build = cluster.drawBuild(ClusterVersion.V5);
         try {
             if (this == ENTITIES_RECOVER) {
                 recover(program, clients);
@@ -162,6 +164,7 @@ public enum EntityScenario implements CountingScenario {
         }
         cluster.storm(0.4);
         program.settle();
+        program.mayLoseResults = true;
         Disaster disaster = new Disaster(program);
         program.loadWithoutMoves(client -> clients.nextWrite(program, client));
         disaster.fallBehind();

@@ -58,7 +58,7 @@ public enum PlainPortScenario implements CountingScenario {
                 },
                 Faults.NONE,
                 1,
-                ClusterVersion.LATEST);
+                cluster.drawBuild(ClusterVersion.V5));
         return store.play(
                 "the store",
                 () -> {

@@ -182,7 +182,10 @@ final class QueryClients {
         waiting.add(process);
         process.spawn(() -> {
             try {
-                call.accept(process);
+                process.interruptibly(() -> {
+                    call.accept(process);
+                    return kind;
+                });
                 program.count(kind);
             } catch (RejectedException | UnknownException failure) {
                 boolean isBug =
@@ -216,18 +219,34 @@ final class QueryClients {
                 "chain",
                 process -> {
                     racing = process;
-                    Runnable release = program.holdFramesFor(random.pick(program.nodes()));
+                    NodeId late = random.pick(program.nodes());
+                    Runnable release = program.holdFramesFor(late);
                     try {
                         if (random.chance(0.25)) {
                             raceInOneGroup(process);
                         } else {
                             race(process);
                         }
+                        if (program.cluster.isHarsh() && random.chance(0.4)) {
+                            leadAfterRestart(process, late);
+                        }
                     } finally {
                         release.run();
                         racing = null;
                     }
                 });
+    }
+
+    /// Lets machines that have not applied the chain themselves answer the second round of its
+    /// cuts.
+    private void leadAfterRestart(StoreProcess process, NodeId node) {
+        for (GroupId group : List.copyOf(program.cluster.machines(node).keySet())) {
+            program.cluster.simulation().transfer(group, node);
+        }
+        process.sleep(15_000_000);
+        program.cluster.reopenMachines(node);
+        process.sleep(5_000_000);
+        program.count("restart within a cut");
     }
 
     private void race(StoreProcess process) {

@@ -55,9 +55,10 @@ public enum QueryScenario implements CountingScenario {
                         ? Faults.NONE
                         : TransactionScenario.anyFaults(random),
                 1,
-                this == QUERIES_CUTS && random.chance(0.15)
+                this == QUERIES_CUTS && !cluster.isHarsh() && random.chance(0.15)
                         ? ClusterVersion.V4
-                        : ClusterVersion.LATEST);
+                        : cluster.drawBuild(
+                                this == QUERIES_CUTS ? ClusterVersion.V4 : ClusterVersion.V5));
         return program.play(
                 "a query",
                 () -> {

@@ -27,7 +27,8 @@ record RecoveredEntities(SimEntities program, EntityClients clients) implements 
                     Disaster.decide(
                             new RecoveredService.WithoutClasses(
                                     survivors, group -> store(group, unknown)));
-            if (!unknown.isEmpty()) {
+            // if every group has kept its majority, nothing is written, and no replay is needed
+            if (!unknown.isEmpty() && (blind.isNeeded() || decision.isNeeded())) {
                 throw program.cluster.unsafe(
                         "the recovery continues without a replay", unknown.getFirst());
             }

@@ -148,6 +148,11 @@ final class RespChannel {
         return () -> channel.pipeline().remove(fullSocket).flush();
     }
 
+    /// Closes the connection without waiting for replies.
+    void close() {
+        channel.finishAndReleaseAll();
+    }
+
     /// Whether the server has not closed the connection.
     boolean isOpen() {
         channel.runPendingTasks();

@@ -35,7 +35,7 @@ public enum ServiceScenario implements CountingScenario {
                 sizes.config(service.random),
                 StoreScenario.drawFaults(service.random),
                 SECONDS,
-                ClusterVersion.LATEST);
+                cluster.drawBuild(ClusterVersion.V5));
         return service.play("the service", () -> run(service));
     }
 

@@ -66,6 +66,21 @@ final class SimBank extends SimProgram {
                 "incrby " + random.pick(ACCOUNTS) + " " + amount);
     }
 
+    /// Starts several transfers while one node applies slowly. It then applies them in one batch,
+    /// in another order than that of their times.
+    void transferAtOnce() {
+        StoreProcess slow = anyProcess();
+        if (slow != null) {
+            cluster.machines(slow.id)
+                    .keySet()
+                    .forEach(
+                            group -> cluster.prolong(slow.id, group, random.nextLong(100_000_000)));
+        }
+        for (int left = 2 + random.nextInt(3); left > 0; left--) {
+            transfer();
+        }
+    }
+
     /// A transaction that takes locks in the slots of two accounts, and leaves no key.
     void touch() {
         String one = "{" + random.pick(TAGS) + "}x";
@@ -78,7 +93,13 @@ final class SimBank extends SimProgram {
         StoreProcess process = anyProcess();
         if (process != null && calls.size() < CALLS_MAX) {
             RespChannel channel = process.connect(ListenerRole.PLAIN);
-            calls.add(new Call(process, channel));
+            Call call = new Call(process, channel);
+            calls.add(call);
+            cluster.mayAbandon(() -> {
+                if (calls.remove(call)) {
+                    channel.close();
+                }
+            });
             channel.send(
                     List.of(
                             new RedisCall(
@@ -136,11 +157,7 @@ final class SimBank extends SimProgram {
 
     @Override
     public StoredMachine create(GroupId group) {
-        return new StoreMachine(
-                group,
-                new StoreMachine.Sizes(12_000, 8),
-                StoreMachine.Observer.NONE,
-                new SimEngine());
+        return new RecordingMachine(this, group, new SimEngine());
     }
 
     @Override

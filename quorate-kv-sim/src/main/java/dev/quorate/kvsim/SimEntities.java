@@ -8,9 +8,11 @@ import dev.quorate.entities.Entities;
 import dev.quorate.entities.machine.EntityMachine;
 import dev.quorate.entities.machine.FrozenEntities;
 import dev.quorate.entities.machine.HostedEntities;
+import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.gather.QueryLimits;
+import dev.quorate.message.Refusal;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.node.EntityClient;
 import dev.quorate.node.RejectedException;
@@ -65,6 +67,12 @@ final class SimEntities extends SimProgram {
 
     /// Nodes that a [Disaster] has taken.
     int lostNodes;
+
+    /// Whether a [Disaster] may come between a write and its repetition.
+    boolean mayLoseResults;
+
+    /// The build of all nodes; set it before [#start].
+    int build = ClusterVersion.LATEST;
 
     private int busy;
     private long starts;
@@ -188,7 +196,7 @@ final class SimEntities extends SimProgram {
                                 StoreScenario.drawFaults(random),
                                 StoreScenario.drawFaults(random)));
 
-        cluster.create(this, config, faults, seconds, ClusterVersion.LATEST);
+        cluster.create(this, config, faults, seconds, build);
         awaitNodes();
     }
 
@@ -312,7 +320,10 @@ final class SimEntities extends SimProgram {
                                 node.process()
                                         .spawn(() -> {
                                             try {
-                                                R result = operation.apply(node);
+                                                R result =
+                                                        node.process()
+                                                                .interruptibly(() ->
+                                                                        operation.apply(node));
                                                 ending.accept(() -> result);
                                             } catch (RuntimeException failure) {
                                                 lastFailure = failure.toString();
@@ -332,6 +343,34 @@ final class SimEntities extends SimProgram {
         return failure instanceof UnknownException
                 || (failure instanceof RejectedException rejected
                         && rejected.outcome().retry() != Outcome.Retry.NEVER);
+    }
+
+    /// Makes a write that has an id or idempotency key. If its handler refuses or throws, it is
+    /// made again, and must end in the same way.
+    <R extends @Nullable Object> R repeatingFailure(Supplier<R> write) {
+        try {
+            return write.get();
+        } catch (Refusal | EntityException first) {
+            if (cluster.isHarsh() && !mayLoseResults) {
+                requireSameFailure(write, first);
+            }
+            throw first;
+        }
+    }
+
+    private void requireSameFailure(
+            Supplier<? extends @Nullable Object> write, RuntimeException first) {
+        String second;
+        try {
+            second = "the result " + write.get();
+        } catch (Refusal | EntityException failure) {
+            second = failure.toString();
+        }
+        if (!second.equals(first.toString())) {
+            throw cluster.unsafe(
+                    "a write has ended with " + first + ", and its repetition with " + second);
+        }
+        count(first instanceof Refusal ? "repeated refusals" : "repeated failures");
     }
 
     /// Lets the vShard of a key move.

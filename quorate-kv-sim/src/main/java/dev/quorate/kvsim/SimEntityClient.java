@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +57,12 @@ record SimEntityClient(SimEntities program, SimEntities.Running home)
         }
         program.use(key);
         RequestId id = newId();
-        return program.call(
-                isUpgraded(), node -> node.entities().ref(type, key).once(id).ask(message));
+        Supplier<R> send =
+                () ->
+                        program.call(
+                                isUpgraded(),
+                                node -> node.entities().ref(type, key).once(id).ask(message));
+        return message instanceof Read<?> ? send.get() : program.repeatingFailure(send);
     }
 
     private void requireReadable(EntityRequest.Call call) {

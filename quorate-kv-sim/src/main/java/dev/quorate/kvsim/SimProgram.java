@@ -13,7 +13,6 @@ import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimApplication;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.Violation;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import dev.quorate.wire.PeerMessage;
@@ -95,7 +94,15 @@ abstract class SimProgram implements SimApplication {
         cluster.after(
                 1 + random.nextLong(pauseMax.toNanos()),
                 () -> {
-                    if (phase == begun) {
+                    if (phase == begun && cluster.stallNanos() > 0) {
+                        cluster.after(
+                                cluster.stallNanos(),
+                                () -> {
+                                    if (phase == begun) {
+                                        repeat(pauseMax, action);
+                                    }
+                                });
+                    } else if (phase == begun) {
                         action.run();
                         repeat(pauseMax, action);
                     }
@@ -180,7 +187,7 @@ abstract class SimProgram implements SimApplication {
                 () -> {
                     NodeInfo known = process.node.metadata().topology().node(process.id);
                     if (known != null
-                            && process.node.version() == ClusterVersion.LATEST
+                            && process.node.version() >= cluster.firstBuild()
                             && gate.isAnnounced()) {
                         if (known.incarnation() == bootEpoch) {
                             whenReady.run();

@@ -107,6 +107,13 @@ class StoreMachine
     }
 
     @Override
+    public StoredMachine restarted() {
+        // a checkpoint writes the buffer to the engine
+        store.checkpoint().close();
+        return on(engine.without(0));
+    }
+
+    @Override
     public boolean hasToLose() {
         return appliedIndex > durableApplied();
     }

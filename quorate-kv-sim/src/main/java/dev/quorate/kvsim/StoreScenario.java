@@ -51,8 +51,10 @@ public enum StoreScenario implements CountingScenario {
     public Map<String, Integer> playCounting(SimCluster cluster) {
         int version =
                 this == STORE_UPGRADE
-                        ? cluster.random().pick(List.of(ClusterVersion.V3, ClusterVersion.V4))
-                        : ClusterVersion.LATEST;
+                        ? cluster.drawBuildBeforeUpgrade(
+                                cluster.random()
+                                        .pick(List.of(ClusterVersion.V3, ClusterVersion.V4)))
+                        : cluster.drawBuild(ClusterVersion.V5);
         SimStore store = new SimStore(cluster, version);
         if (this == STORE_PAGES) {
             store.commands.addLongStrings();
@@ -81,6 +83,9 @@ public enum StoreScenario implements CountingScenario {
                     cluster.simulation().install(new NodeId(node), ClusterVersion.LATEST);
                 }
                 cluster.storm(0.7);
+                if (cluster.isHarsh()) {
+                    cluster.awaitUpgrade();
+                }
             }
             case STORE_RECOVER -> {
                 Disaster disaster = new Disaster(store);

@@ -28,7 +28,7 @@ public enum TransactionScenario implements CountingScenario {
     TRANSACTIONS_TINY,
     /// A coordinator or a leader is killed permanently, right after an entry.
     TRANSACTIONS_KILL,
-    /// The cluster begins at the previous version.
+    /// The cluster begins at an earlier version.
     TRANSACTIONS_UPGRADE;
 
     private static final long MILLISECOND = 1_000_000;
@@ -49,7 +49,9 @@ public enum TransactionScenario implements CountingScenario {
                 config(random),
                 faults(random),
                 1,
-                this == TRANSACTIONS_UPGRADE ? ClusterVersion.V3 : ClusterVersion.LATEST);
+                this == TRANSACTIONS_UPGRADE
+                        ? cluster.drawBuildBeforeUpgrade(ClusterVersion.V3)
+                        : cluster.drawBuild(ClusterVersion.V4));
         return program.play(
                 "a transaction",
                 () -> {
@@ -80,6 +82,9 @@ public enum TransactionScenario implements CountingScenario {
             cluster.simulation().install(new NodeId(node), ClusterVersion.LATEST);
         }
         cluster.storm(this == TRANSACTIONS_UPGRADE ? 1.5 : 1);
+        if (this == TRANSACTIONS_UPGRADE && cluster.isHarsh()) {
+            cluster.awaitUpgrade();
+        }
     }
 
     private Faults faults(Prng random) {

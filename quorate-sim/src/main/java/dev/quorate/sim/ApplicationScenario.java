@@ -19,4 +19,11 @@ public interface ApplicationScenario {
     default Report run(long seed) {
         return NamedRun.of(this).run(new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()));
     }
+
+    /// Runs a seed as `--seed` takes it, such as `0x2a@1`.
+    ///
+    /// @throws Violation if a check fails
+    default Report replay(String seed) {
+        return NamedRun.of(this).run(RecordedSeed.parse(seed).draw());
+    }
 }

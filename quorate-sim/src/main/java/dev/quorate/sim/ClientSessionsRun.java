@@ -73,7 +73,7 @@ final class ClientSessionsRun implements RegisterApplication {
                 random.chance(0.3) ? config.withFrequentSnapshots(16) : config,
                 faults.withLossesMax(0),
                 24,
-                ClusterVersion.LATEST);
+                cluster.drawBuild(ClusterVersion.V5));
         simulation = cluster.simulation();
         nodes = LongStream.rangeClosed(1, cluster.config().nodes()).mapToObj(NodeId::new).toList();
         world = simulation.node(nodes.getFirst()).world();

@@ -74,7 +74,20 @@ public enum FaultKind {
     /// Rate, while a node installs a snapshot: that node or the sending leader crashes.
     CRASH_IN_INSTALL(3),
     /// Rate: a process crashes and loses the files of its state machines and of group 0's state.
-    LOST_STATE(0.1);
+    LOST_STATE(0.1),
+    /// Chance that a process, or all of them, restart right after a step of a protocol. It falls
+    /// with each repetition of that kind of step, so that rare steps are hit about as often as
+    /// common ones.
+    CRASH_AT_STEP(0.005),
+    /// The same for a state machine that is flushed and reopened, and so loses what it has in
+    /// memory.
+    REOPEN_AT_STEP(0.05),
+    /// The same for a message that is held back, often until a later one of its kind is sent.
+    HELD_MESSAGE(0.1),
+    /// Chance, per storm, that all processes pause for seconds or minutes, while work is under way.
+    STALL(0.4),
+    /// Chance that a client abandons a running call.
+    ABANDON(0.05);
 
     private final double usual;
 

@@ -178,6 +178,21 @@ public final class Faults {
         return faults;
     }
 
+    /// These faults and some of those that every scenario with faults has.
+    Faults harsher(Prng random) {
+        return rates.isEmpty()
+                ? this
+                : andPerhaps(
+                        random,
+                        0.5,
+                        List.of(
+                                FaultKind.CRASH_AT_STEP,
+                                FaultKind.REOPEN_AT_STEP,
+                                FaultKind.HELD_MESSAGE,
+                                FaultKind.STALL,
+                                FaultKind.ABANDON));
+    }
+
     /// Crashes of every kind, on a reliable network.
     public static Faults crashes(Prng random) {
         Faults storm = storm(random);

@@ -5,6 +5,8 @@ import dev.quorate.sim.cluster.SimNode;
 import dev.quorate.sim.workload.RequestClient;
 import dev.quorate.sim.world.World;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Figures of one run.
 ///
@@ -19,6 +21,8 @@ import java.util.List;
 /// @param undetected silent data losses that no node could detect, so that the node was retired
 ///   (rule R25)
 /// @param traceHash equal for equal runs
+/// @param clusterVersion at the end; 0 if no node has run
+/// @param reached how often the run has reached each situation that it counts
 public record Report(
         String scenario,
         long seed,
@@ -31,7 +35,40 @@ public record Report(
         int undecided,
         int restarts,
         int undetected,
-        long traceHash) {
+        long traceHash,
+        int clusterVersion,
+        Map<String, Integer> reached) {
+    /// Figures without a cluster version and counts.
+    public Report(
+            String scenario,
+            long seed,
+            long simulatedNanos,
+            long events,
+            long checks,
+            long applied,
+            long rejected,
+            long unknown,
+            int undecided,
+            int restarts,
+            int undetected,
+            long traceHash) {
+        this(
+                scenario,
+                seed,
+                simulatedNanos,
+                events,
+                checks,
+                applied,
+                rejected,
+                unknown,
+                undecided,
+                restarts,
+                undetected,
+                traceHash,
+                0,
+                Map.of());
+    }
+
     static Report of(
             World world,
             Invariants invariants,
@@ -50,6 +87,8 @@ public record Report(
                 undecided,
                 nodes.stream().mapToInt(node -> Math.max(0, node.incarnation() - 1)).sum(),
                 world.undetected,
-                world.trace.hash());
+                world.trace.hash(),
+                world.clusterVersion,
+                new TreeMap<>(world.reached));
     }
 }

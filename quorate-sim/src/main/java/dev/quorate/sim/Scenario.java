@@ -1,12 +1,11 @@
 package dev.quorate.sim;
 
-import dev.quorate.sim.workload.Workload;
 import dev.quorate.sim.world.FaultEvent;
-import dev.quorate.sim.world.MachineKind;
 import dev.quorate.sim.world.SimTrace;
 import dev.quorate.sim.world.Variant;
 import dev.quorate.sim.world.Variant.Shape;
 import dev.quorate.sim.world.World;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -242,8 +241,8 @@ public enum Scenario {
             return ServiceRun.ofGreedyClients(label(), draw);
         }
     },
-    /// At the newest cluster version, replicas move by checkpoints because nodes join, leave or
-    /// lose data. Moves are cancelled in any phase, and targets fail.
+    /// Replicas move by checkpoints because nodes join, leave or lose data. Moves are cancelled in
+    /// any phase, and targets fail.
     MIGRATIONS {
         @Override
         Simulation play(Draw draw) {
@@ -257,18 +256,8 @@ public enum Scenario {
 
         @Override
         Simulation simulation(Draw draw, SimConfig config) {
-            World world =
-                    new World(
-                            label(),
-                            draw.seed,
-                            draw.variant,
-                            config,
-                            draw.trace,
-                            MachineKind.REGISTERS);
-            world.firstBuild = World.NEW_BUILD;
-            Simulation simulation = new Simulation(world, Workload::new);
-            draw.played = simulation;
-            return simulation.cancelMoves(draw.random.nextInt(8));
+            return simulation(draw, config, draw.build(ClusterVersion.V5))
+                    .cancelMoves(draw.random.nextInt(8));
         }
     },
     /// Disks and engines that hang or crawl, on a minority or on all nodes.
@@ -380,9 +369,29 @@ public enum Scenario {
 
         /// The size of the run: as drawn from the seed, reduced by the variant.
         Shape shape(SimConfig config, Faults faults, int seconds) {
-            Shape shape = variant.reduce(new Shape(config, faults, Duration.ofSeconds(seconds)));
+            Faults all = variant.isHarsh() ? faults.harsher(random.separate()) : faults;
+            Shape shape = variant.reduce(new Shape(config, all, Duration.ofSeconds(seconds)));
             drawn = shape;
             return shape;
+        }
+
+        /// The build of a run without an upgrade: the latest, and for every fifth seed an older
+        /// one.
+        int build(int oldest) {
+            return variant.isHarsh() && seed % 5 == 0
+                    ? new Prng(seed ^ 0xB01DL).nextInt(oldest, ClusterVersion.LATEST)
+                    : ClusterVersion.LATEST;
+        }
+
+        /// The build from which an upgrade begins: the previous one for half of the seeds.
+        int buildBeforeUpgrade(int oldest) {
+            if (!variant.isHarsh()) {
+                return oldest;
+            }
+            Prng own = new Prng(seed ^ 0xB01DL);
+            return own.nextBoolean()
+                    ? ClusterVersion.LATEST - 1
+                    : own.nextInt(oldest, ClusterVersion.LATEST - 1);
         }
 
         /// The faults that have occurred so far.
@@ -403,6 +412,13 @@ public enum Scenario {
     /// @throws Violation if a check fails
     public Report run(long seed) {
         return run(new Draw(seed, Variant.AS_DRAWN, new SimTrace()));
+    }
+
+    /// Runs a seed as `--seed` takes it, such as `0x2a@1`.
+    ///
+    /// @throws Violation if a check fails
+    public Report replay(String seed) {
+        return run(RecordedSeed.parse(seed).draw());
     }
 
     Report run(Draw draw) {
@@ -460,14 +476,19 @@ public enum Scenario {
         SimConfig config = SimConfig.drawn(random);
         Faults storm = random.chance(0.3) ? Faults.NONE : Faults.storm(random).withLossesMax(0);
         Shape shape = draw.shape(config, storm, 10);
-        Simulation simulation = simulation(draw, shape.config()).startAll().startClients();
+        int oldBuild = draw.buildBeforeUpgrade(World.OLD_BUILD);
+        Simulation simulation =
+                simulation(draw, shape.config(), oldBuild).startAll().startClients();
         for (int id = 1; id <= shape.config().nodes(); id++) {
             simulation.install(new NodeId(id), World.NEW_BUILD);
             simulation.storm(shape.faults(), Duration.ofMillis(random.nextInt(2000)));
             if (random.chance(0.3)) {
-                simulation.install(new NodeId(1 + random.nextInt(id)), World.OLD_BUILD);
+                simulation.install(new NodeId(1 + random.nextInt(id)), oldBuild);
                 simulation.storm(shape.faults(), Duration.ofMillis(random.nextInt(2000)));
             }
+        }
+        if (draw.variant.isHarsh()) {
+            upgraded(simulation.heal(), shape.config().nodes());
         }
         return simulation.storm(shape.faults(), Duration.ofSeconds(2)).settle();
     }
@@ -600,8 +621,14 @@ public enum Scenario {
     }
 
     Simulation simulation(Draw draw, SimConfig config) {
-        Simulation simulation =
-                new Simulation(label(), draw.seed, draw.variant, config, draw.trace);
+        return simulation(
+                draw,
+                config,
+                draw.variant.isHarsh() ? draw.build(World.OLD_BUILD) : World.OLD_BUILD);
+    }
+
+    Simulation simulation(Draw draw, SimConfig config, int build) {
+        Simulation simulation = new Simulation(label(), draw, config, build);
         draw.played = simulation;
         return simulation;
     }

@@ -33,7 +33,9 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
             return run.play(
                     cluster,
                     new BankModel(),
-                    draw.random.chance(0.3) ? ClusterVersion.V3 : ClusterVersion.LATEST);
+                    draw.random.chance(0.3)
+                            ? draw.buildBeforeUpgrade(ClusterVersion.V3)
+                            : ClusterVersion.LATEST);
         } catch (AssertionError failure) {
             throw cluster.unsafe(String.valueOf(failure.getMessage()), failure);
         }
@@ -54,7 +56,9 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
                     run.play(
                             cluster,
                             new FailingServices(),
-                            draw.random.chance(0.3) ? ClusterVersion.V4 : ClusterVersion.LATEST);
+                            draw.random.chance(0.3)
+                                    ? draw.buildBeforeUpgrade(ClusterVersion.V4)
+                                    : ClusterVersion.LATEST);
             for (int second = 0; second < 30; second++) {
                 Map<GroupId, Long> before = commitIndexes(simulation);
                 simulation.run(Duration.ofSeconds(1));

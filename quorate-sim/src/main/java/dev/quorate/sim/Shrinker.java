@@ -97,7 +97,8 @@ final class Shrinker {
         for (Variant variant : forms) {
             for (int i = 0; i < seeds && tries < triesMax; i++) {
                 tries++;
-                Failure failure = player.play(than.seed() + i, variant);
+                Failure failure =
+                        player.play(than.seed() + i, variant.inEdition(than.variant().edition()));
                 if (failure != null
                         && failure.violation().getClass() == than.violation().getClass()) {
                     return failure;

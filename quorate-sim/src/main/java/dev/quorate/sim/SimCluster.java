@@ -15,6 +15,7 @@ import dev.quorate.storage.Journal;
 import dev.quorate.storage.JournalReader;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Moment;
 import dev.quorate.types.NodeId;
@@ -227,5 +228,60 @@ public final class SimCluster {
     /// Ends a run whose clients have stopped: every view that they have left behind must be closed.
     public void requireViewsToEnd() {
         simulation().requireViewsToEnd();
+    }
+
+    /// Whether the run has the faults and clients that edition 2 of the simulator has added.
+    public boolean isHarsh() {
+        return draw.variant.isHarsh();
+    }
+
+    /// A build for [#create]: the latest, and for every fifth seed one from `oldest` on.
+    public int drawBuild(int oldest) {
+        return draw.build(oldest);
+    }
+
+    /// A build from which an upgrade begins: the previous one, or one from `oldest` on.
+    public int drawBuildBeforeUpgrade(int oldest) {
+        return draw.buildBeforeUpgrade(oldest);
+    }
+
+    /// The build with which the nodes have begun.
+    public int firstBuild() {
+        return world().firstBuild;
+    }
+
+    /// Ends all faults, and waits until the cluster uses the latest version.
+    public void awaitUpgrade() {
+        simulation()
+                .heal()
+                .runUntil(
+                        "the upgrade",
+                        () -> world().clusterVersion == ClusterVersion.LATEST,
+                        Duration.ofMinutes(1));
+    }
+
+    /// Flushes the state machines of a node, if it runs, and opens them from their storage.
+    public void reopenMachines(NodeId node) {
+        plan(
+                node,
+                0,
+                () -> machines(node).keySet().forEach(simulation().node(node).lanes()::reopen));
+    }
+
+    /// Sometimes plans that a client abandons the call that it has just begun.
+    public void mayAbandon(Runnable abandon) {
+        world().mayAbandon(abandon);
+    }
+
+    /// The time until all processes continue; 0 outside of a [FaultKind#STALL].
+    public long stallNanos() {
+        return world().stallNanos();
+    }
+
+    /// Counts a situation for [Report#reached].
+    public void reach(String situation, int count) {
+        if (count > 0) {
+            world().reached.merge(situation, count, Integer::sum);
+        }
     }
 }

@@ -20,6 +20,26 @@ public final class SimMain {
     private static final long PROGRESS_NANOS = 60_000_000_000L;
     private static final int SHRINK_TRIES_MAX = 2_000;
 
+    private static final String HELP =
+            """
+            usage: quorate sim [OPTIONS]
+            Runs clusters in simulated time under faults, one seed after the other, until one fails.
+
+              --scenario A,B   the scenarios to run (default: all)
+              --seed S         the first seed, such as 0x2a (default: a random one);
+                               0x2a@1 runs it in edition 1 of the simulator
+              --seeds N        the number of seeds (default: 1)
+              --for 30m        runs seeds for this long
+              --with LIMITS    reduces each run: groups=1,clients=2,faults=crash+cut,storm=500
+              --shrink         searches for a smaller run that fails
+              --keep-going     continues after a failure, and lists all failing seeds
+              --trace FILE     writes every step to a file
+
+            quorate sim messages [--nodes 9,40,160] counts the messages between nodes.
+
+            Scenarios:
+            """;
+
     private final SimRequest request;
     private final SimTrace trace;
     private final PrintWriter out;
@@ -55,14 +75,20 @@ public final class SimMain {
 
     private static int run(
             String[] arguments, PrintWriter out, List<? extends ApplicationScenario> further) {
-        if (arguments.length > 0 && arguments[0].equals(MessagesCommand.NAME)) {
-            return MessagesCommand.run(List.of(arguments).subList(1, arguments.length), out);
-        }
+
         List<NamedRun> known =
                 Stream.concat(
                                 Stream.of(Scenario.values()).map(NamedRun::of),
                                 further.stream().map(NamedRun::of))
                         .toList();
+        if (Stream.of(arguments).anyMatch(List.of("--help", "-h")::contains)) {
+            out.print(HELP);
+            known.forEach(scenario -> out.println("  " + scenario.label()));
+            return 0;
+        }
+        if (arguments.length > 0 && arguments[0].equals(MessagesCommand.NAME)) {
+            return MessagesCommand.run(List.of(arguments).subList(1, arguments.length), out);
+        }
         SimRequest request;
         try {
             // 48 bits: few digits to copy, and no overflow in the seeds that follow

@@ -63,7 +63,7 @@ record SimRequest(
     private static final class Draft {
         private final List<NamedRun> known;
         private List<NamedRun> scenarios;
-        private long firstSeed;
+        private RecordedSeed first;
         private long seeds = -1;
         private Duration limit = Duration.ofDays(365);
         private Variant variant = Variant.AS_DRAWN;
@@ -73,14 +73,14 @@ record SimRequest(
         Draft(List<NamedRun> known, long freshSeed) {
             this.known = known;
             scenarios = known;
-            firstSeed = freshSeed;
+            first = new RecordedSeed(freshSeed, Variant.EDITION);
         }
 
         void take(String option, String value) {
             switch (option) {
                 case "--scenario" -> scenarios = scenarios(value, known);
                 case "--trace" -> trace = value;
-                case "--seed" -> firstSeed = seed(value);
+                case "--seed" -> first = RecordedSeed.parse(value);
                 case "--seeds" -> seeds = seed(value);
                 case "--with" -> variant = Variant.parse(value);
                 case "--for" -> {
@@ -95,7 +95,13 @@ record SimRequest(
 
         SimRequest done() {
             return new SimRequest(
-                    scenarios, firstSeed, seeds < 0 ? 1 : seeds, limit, variant, trace, after);
+                    scenarios,
+                    first.number(),
+                    seeds < 0 ? 1 : seeds,
+                    limit,
+                    variant.inEdition(first.edition()),
+                    trace,
+                    after);
         }
     }
 

@@ -1,7 +1,9 @@
 package dev.quorate.sim;
 
 import dev.quorate.core.NodeInput;
+import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.UnknownException;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Virtual time for the client side of one process: its timers and blocking operations.
@@ -89,7 +92,41 @@ public class SimScheduler implements Scheduler {
     /// Ignores the limit: the core ends each request at its deadline.
     @Override
     public <T> T get(CompletableFuture<T> future, Duration limit) {
+        Task task = running;
+        if (task != null && task.isInterruptible && !future.isDone()) {
+            CompletableFuture<Boolean> woken = future.handle((_, _) -> true);
+            cluster.mayAbandon(() -> woken.complete(false));
+            if (!join(woken)) {
+                task.isInterrupted = true;
+                SimScheduler.<RuntimeException>interrupt();
+            }
+        }
         return join(future);
+    }
+
+    /// [Scheduler#get] declares the exception, but the released signature of [#get] does not.
+    @SuppressWarnings("unchecked")
+    private static <E extends Exception> void interrupt() throws E {
+        throw (E) new InterruptedException();
+    }
+
+    /// Runs a call of a spawned operation, whose thread a [FaultKind#ABANDON] may interrupt.
+    ///
+    /// @throws UnknownException if the call has failed after an interrupt
+    public final <T extends @Nullable Object> T interruptibly(Supplier<T> call) {
+        Task task = Objects.requireNonNull(running, "only spawned operations may block");
+        task.isInterruptible = true;
+        try {
+            return call.get();
+        } catch (RejectedException failure) {
+            throw task.isInterrupted
+                    ? new UnknownException("abandoned: " + failure.getMessage())
+                    : failure;
+        } finally {
+            task.isInterruptible = false;
+            task.isInterrupted = false;
+            var _ = Thread.interrupted();
+        }
     }
 
     @Override
@@ -113,6 +150,8 @@ public class SimScheduler implements Scheduler {
         private final Semaphore resumed = new Semaphore(0);
         private final Semaphore suspended = new Semaphore(0);
         private @Nullable Throwable failure;
+        private boolean isInterruptible;
+        private boolean isInterrupted;
 
         Task(Runnable operation) {
             Thread.ofPlatform().daemon().start(() -> run(operation));

@@ -68,13 +68,16 @@ public final class Simulation {
     ///
     /// @param scenario name of the run in the replay command
     public Simulation(String scenario, long seed, SimConfig config) {
-        this(scenario, seed, Variant.AS_DRAWN, config, new SimTrace());
+        this(scenario, seed, config, World.NEW_BUILD);
     }
 
-    Simulation(String scenario, long seed, Variant variant, SimConfig config, SimTrace trace) {
-        this(
-                new World(scenario, seed, variant, config, trace, MachineKind.REGISTERS),
-                Workload::new);
+    /// The same with nodes that support only the cluster versions up to `build`.
+    public Simulation(String scenario, long seed, SimConfig config, int build) {
+        this(scenario, new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()), config, build);
+    }
+
+    Simulation(String scenario, Scenario.Draw draw, SimConfig config, int build) {
+        this(worldOf(scenario, draw, config, build), Workload::new);
     }
 
     Simulation(World world, SimWorkload.Factory clients) {
@@ -96,6 +99,19 @@ public final class Simulation {
         upgrades = new UpgradeOperator(world, nodes, operator);
         shards = new ShardOperator(world, nodes, operator);
         repairs = new RepairOperator(world, nodes, operator, invariants.divergence);
+    }
+
+    private static World worldOf(String scenario, Scenario.Draw draw, SimConfig config, int build) {
+        World world =
+                new World(
+                        scenario,
+                        draw.seed,
+                        draw.variant,
+                        config,
+                        draw.trace,
+                        MachineKind.REGISTERS);
+        world.firstBuild = build;
+        return world;
     }
 
     private SimNode add() {
@@ -176,7 +192,12 @@ public final class Simulation {
     /// Injects faults for a span of simulated time. They last until [#heal].
     public Simulation storm(Faults faults, Duration span) {
         injector.begin(faults);
-        run(span);
+        Duration half = span.dividedBy(2);
+        run(half);
+        if (injector.mayStall()) {
+            run(Duration.ofNanos(world.stallNanos()));
+        }
+        run(span.minus(half));
         return this;
     }
 
@@ -281,6 +302,13 @@ public final class Simulation {
         return this;
     }
 
+    /// Sets the interval at which replicas are compared, which is seconds by default. Applies from
+    /// each node's next start.
+    public Simulation compareReplicasEvery(Duration interval) {
+        world.checkInterval = interval;
+        return this;
+    }
+
     /// Crashes a process at one of its next steps, then restarts it.
     ///
     /// @return counts the steps
@@ -321,7 +349,7 @@ public final class Simulation {
         return this;
     }
 
-    /// Restarts a node with the build for cluster versions up to `build`: 1 or 2.
+    /// Restarts a node with the build for cluster versions up to `build`.
     public Simulation install(NodeId id, int build) {
         upgrades.install(id, build);
         return this;

@@ -6,6 +6,7 @@ import dev.quorate.sim.world.ApplicationMachine;
 import dev.quorate.sim.world.ServiceAudit;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /// A state machine together with its storage, which outlives crashes of the node.
 public interface StoredMachine extends StateMachine {
@@ -34,4 +35,9 @@ public interface StoredMachine extends StateMachine {
 
     /// A node opens the machine, perhaps with another version of its program than before.
     default void openedOn(NodeId node) {}
+
+    /// A copy as a restart would open it if nothing were lost; null if there is none.
+    default @Nullable StoredMachine restarted() {
+        return null;
+    }
 }

@@ -196,7 +196,11 @@ class MembershipTest {
         for (long id = 1; id <= 5; id++) {
             sim.crash(new NodeId(id));
         }
-        long answered = sim.startClients().answered();
+        // reads of earlier data would need no leader
+        long answered =
+                sim.useProfile(new ClientProfile(0.2, 0.4, 0.2, /* weak= */ 0, 0.5))
+                        .startClients()
+                        .answered();
 
         sim.restart(N1).run(SECOND.multipliedBy(10));
 

@@ -30,7 +30,7 @@ class RegressionSeedsTest {
     private static DynamicTest test(String line) {
         String[] words = line.split(" +", 3);
         Scenario scenario = Scenario.named(words[0]).orElseThrow();
-        long seed = Long.parseUnsignedLong(words[1].substring(2), 16);
-        return DynamicTest.dynamicTest(line, () -> scenario.run(seed));
+
+        return DynamicTest.dynamicTest(line, () -> scenario.replay(words[1]));
     }
 }

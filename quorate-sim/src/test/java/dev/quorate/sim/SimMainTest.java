@@ -2,6 +2,7 @@ package dev.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.types.ClusterVersion;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -41,6 +42,26 @@ class SimMainTest {
     void anUnknownScenarioIsRejectedWithTheKnownNames() {
         assertThat(run("--scenario", "strom")).isEqualTo(2);
         assertThat(output.toString()).contains("strom").contains("storm").contains("tiny-limits");
+    }
+
+    @Test
+    void helpListsOptionsAndScenarios() {
+        assertThat(run("--help")).isZero();
+        assertThat(output.toString())
+                .contains("--shrink", "tiny-limits")
+                .doesNotContain("seeds from");
+    }
+
+    @Test
+    void aSeedOfAnEarlierEditionKeepsItsClusterVersion() {
+        assertThat(run("--scenario", "founding", "--seed", "0x2@1")).isZero();
+        assertThat(run("--scenario", "founding", "--seed", "0x2")).isZero();
+        assertThat(run("--seed", "0x2@99")).isEqualTo(2);
+        assertThat(output.toString())
+                .containsSubsequence(
+                        "clusterVersion=1,",
+                        "clusterVersion=" + ClusterVersion.LATEST,
+                        "unknown edition");
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What fixed seeds cover; [FreshSeedsTest] runs new ones.
+/// Fixed seeds; [FreshSeedsTest] runs new ones.
 class TransactionScenarioTest {
     private final Map<String, Integer> counts = new TreeMap<>();
 
@@ -16,24 +16,6 @@ class TransactionScenarioTest {
     void aSeedGivesTheSameRunEachTime() {
         Report first = TransactionScenario.TRANSACTIONS.run(2);
         assertThat(first).isEqualTo(TransactionScenario.TRANSACTIONS.run(2));
-    }
-
-    @Test
-    @Tag("full")
-    void seedsFindNoViolationAndReachEveryKindOfCall() {
-
-        for (TransactionScenario scenario : TransactionScenario.values()) {
-
-            assertThat(scenario.count(1, 25))
-                    .as(scenario.label())
-                    .containsKeys(
-                            "transaction",
-                            "repeated transaction",
-                            "staged transaction",
-                            "reading transaction",
-                            "write",
-                            "read");
-        }
     }
 
     @Test

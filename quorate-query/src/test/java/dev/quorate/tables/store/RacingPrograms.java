@@ -135,7 +135,9 @@ final class RacingPrograms {
                 1 + random.nextLong(millisMax * 1_000_000),
                 () -> {
                     if (phase < endPhase) {
-                        action.run();
+                        if (cluster.stallNanos() == 0) {
+                            action.run();
+                        }
                         repeat(endPhase, millisMax, action);
                     }
                 });

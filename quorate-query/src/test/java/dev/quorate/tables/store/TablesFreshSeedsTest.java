@@ -65,7 +65,7 @@ class TablesFreshSeedsTest {
     @Test
     @Tag("full")
     void aSeedThatOnceFailedPasses() {
-        assertThatCode(() -> run(855_657_183_375_367L)).doesNotThrowAnyException();
+        assertThatCode(() -> scenario.replay("855657183375367@1")).doesNotThrowAnyException();
     }
 
     @Test

@@ -21,6 +21,9 @@ public final class FaultInjector {
     private static final double TICKS_PER_SECOND = 100;
     private static final long YEAR_MICROS = 365L * 24 * 3_600_000_000L;
 
+    /// Beyond the timeouts of requests, rounds, sessions, leases, attempts and views.
+    private static final List<Integer> STALL_SECONDS = List.of(3, 7, 12, 20, 35, 70, 660);
+
     private final World world;
     private final SimNetwork network;
     private final List<SimNode> nodes;
@@ -44,11 +47,26 @@ public final class FaultInjector {
         world.events.after(TICK_NANOS, () -> tick(began));
     }
 
+    /// Sometimes pauses all processes, once in a run. That delays everything that is under way
+    /// beyond its timeout, and costs few events.
+    ///
+    /// @return whether a pause has begun
+    public boolean mayStall() {
+        if (world.stalledUntilNanos > 0 || !world.strikes(FaultKind.STALL, 1)) {
+            return false;
+        }
+        long nanos = new Prng(seed).pick(STALL_SECONDS) * 1_000_000_000L;
+        world.stalledUntilNanos = world.nowNanos() + nanos;
+        nodes.stream().filter(SimNode::isUp).forEach(node -> node.faults().pause(nanos));
+        return true;
+    }
+
     /// Ends all faults: heals the network, starts every node, resets the disks.
     public void end() {
         activeSince = -1;
         world.faults = Faults.NONE;
         network.heal();
+        network.steps.release();
         for (SimNode node : nodes) {
             node.faults().calm();
             if (!node.isUp()) {
@@ -59,6 +77,10 @@ public final class FaultInjector {
 
     private void tick(long began) {
         if (activeSince != began) {
+            return;
+        }
+        if (world.stallNanos() > 0) {
+            world.events.after(world.stallNanos(), () -> tick(began));
             return;
         }
         ticks++;

@@ -3,6 +3,7 @@ package dev.quorate.sim.cluster;
 import dev.quorate.api.StateMachine.Checkpoint;
 import dev.quorate.api.StateMachine.SnapshotReader;
 import dev.quorate.core.MetadataSnapshot;
+import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeEffect.ForJournal;
 import dev.quorate.core.NodeEffect.ForMetadata;
 import dev.quorate.core.NodeEffect.ForStateMachine;
@@ -140,6 +141,14 @@ public final class SimLanes {
 
     void submit(ForMetadata effect) {
         metadata.submit(effect);
+    }
+
+    /// Flushes the group's state machine after the work that it has now, and opens it from its
+    /// storage.
+    public void reopen(GroupId group) {
+        factory.reopenAtFlush(group);
+        submit(new NodeEffect.FlushState(group));
+        node.plan(0, this::kick);
     }
 
     /// Makes the group's state machine throw at its next command.

@@ -16,7 +16,9 @@ import dev.quorate.read.HeldViews;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.sim.cluster.SimLog.Injected;
+import dev.quorate.sim.world.World;
 import dev.quorate.transaction.KeyedQueries;
+import dev.quorate.transaction.LockRows;
 import dev.quorate.transaction.LockSet;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -37,9 +39,13 @@ final class SimMachines implements StateMachineFactory {
 
     private static final double CALLS_PER_FLUSH = 20;
 
+    /// After so many batches, ever fewer are also applied to a restarted copy.
+    private static final int COMPARED_BATCHES = 10;
+
     private final SimNode node;
     private final Map<GroupId, StoredMachine> stored;
     private final TreeSet<GroupId> poisoned = new TreeSet<>();
+    private final TreeSet<GroupId> reopening = new TreeSet<>();
     private final List<HeldViews> registries = new ArrayList<>();
 
     /// @param stored the machines as the node's storage holds them; new ones are added
@@ -51,6 +57,10 @@ final class SimMachines implements StateMachineFactory {
     /// Makes the group's state machine throw at its next command.
     void poison(GroupId group) {
         poisoned.add(group);
+    }
+
+    void reopenAtFlush(GroupId group) {
+        reopening.add(group);
     }
 
     /// The views that this process holds, also of machines that it has closed.
@@ -94,6 +104,7 @@ final class SimMachines implements StateMachineFactory {
         private final GroupId group;
         private final StoredMachine machine;
         private boolean ended;
+        private int batches;
 
         Opened(GroupId group, StoredMachine machine) {
             this.group = group;
@@ -113,7 +124,45 @@ final class SimMachines implements StateMachineFactory {
                 loseUnflushed();
                 throw new GoneBack("the engine was reopened");
             }
-            return machine.apply(commands);
+            // only in some runs, since a copy empties the machine's write buffer
+            boolean compares =
+                    node.world().isHarsh()
+                            && node.world().seed % 3 == 0
+                            && node.random().nextInt(++batches) < COMPARED_BATCHES;
+            StoredMachine restarted = compares ? machine.restarted() : null;
+            List<Bytes> results = machine.apply(commands);
+            if (restarted != null) {
+                requireSame(restarted, commands, results);
+            }
+            return results;
+        }
+
+        /// A restart before a batch must change neither its results nor the state after it.
+        private void requireSame(
+                StoredMachine restarted, List<Command> commands, List<Bytes> results) {
+            World world = node.world();
+            world.reach("compared restarts");
+            if (restarted.remembered().stream()
+                    .anyMatch(row -> LockRows.isGrantOnKeys(row.name()))) {
+                world.reach("compared restarts with locked keys");
+            }
+            boolean hasSameResults = restarted.apply(commands).equals(results);
+            if (!hasSameResults || restarted.stateHash() != machine.stateHash()) {
+                String finding =
+                        "%s on %s has other %s if it restarts before entry %d"
+                                .formatted(
+                                        group,
+                                        node.id(),
+                                        hasSameResults ? "rows" : "results",
+                                        commands.getFirst().index());
+                // the lane would take an exception for a failure of the machine
+                world.events.after(
+                        0,
+                        () -> {
+                            throw world.unsafe(finding);
+                        });
+            }
+            restarted.close();
         }
 
         @Override
@@ -143,6 +192,11 @@ final class SimMachines implements StateMachineFactory {
 
         private void beforeFlush() {
             requireSpace();
+            if (reopening.remove(group)) {
+                machine.flush();
+                loseUnflushed();
+                throw new GoneBack("the engine was reopened after a flush");
+            }
             double chance = node.world().faults.of(FaultKind.GONE_BACK);
             if (chance > 0 && machine.hasToLose() && node.random().chance(chance)) {
                 loseUnflushed();

@@ -60,6 +60,7 @@ public final class SimNetwork {
     private final World world;
     private final Prng random;
     public final FailureDetectors detectors;
+    final StepFaults steps;
     private final List<Endpoint> endpoints = new ArrayList<>();
     private final List<PeerAdmission> admissions = new ArrayList<>();
 
@@ -93,6 +94,7 @@ public final class SimNetwork {
         this.world = world;
         random = world.random.fork();
         detectors = new FailureDetectors(world, this);
+        steps = new StepFaults(world);
         cut = new boolean[nodes][nodes];
         flapping = new boolean[nodes][nodes];
         delayedUntilNanos = new long[nodes][nodes];
@@ -134,6 +136,12 @@ public final class SimNetwork {
             return;
         }
         PeerMessage delivered = random.chance(ENCODED_CHANCE) ? asBytes(message) : message;
+        int boot = endpoints.get(slot(from)).incarnation();
+        if (routes == null
+                && steps.holds(
+                        from, to, message, () -> deliver(from, boot, to, List.of(delivered)))) {
+            return;
+        }
         boolean isQuery = message instanceof PeerMessage.QueryFrame;
         if (message instanceof PeerMessage.Gossip || isQuery || random.chance(ALONE_CHANCE)) {
             deliverLater(from, to, List.of(delivered));

@@ -89,6 +89,7 @@ public final class SimNode implements SimNetwork.Endpoint {
                         random.nextLong(-SimClock.SKEW_MICROS_MAX, SimClock.SKEW_MICROS_MAX + 1));
         wakeup = new WakeupTimer(this, clock);
         faults = new NodeFaults(this, storage.disk, clock, processPause);
+        network.steps.add(this);
     }
 
     /// Starts the process: recovers its journal, or uses the founding ticket at the first start.
@@ -109,6 +110,9 @@ public final class SimNode implements SimNetwork.Endpoint {
         network.detectors.started(this);
         network.forget(id);
         network.refresh();
+        if (world.stallNanos() > 0) {
+            faults.pause(world.stallNanos());
+        }
         planTurn();
         if (world.application != null) {
             world.application.started(id, core.view());
@@ -316,6 +320,7 @@ public final class SimNode implements SimNetwork.Endpoint {
             world.trace.effect(world.nowNanos(), id, effect);
             invariants.effect(id, effect);
             execute(effect);
+            network.steps.after(this, effect);
             if (world.application != null) {
                 world.application.effect(id, effect);
             }

@@ -137,7 +137,10 @@ public final class RequestClient implements SimNode.Clients {
 
     /// Sends an operation with a limited number of attempts.
     void send(Request request) {
-        if (request.session() != null && world.firstBuild == World.NEW_BUILD) {
+        // each way of retrying has checks that the other lacks
+        if (request.session() != null
+                && world.firstBuild == World.NEW_BUILD
+                && (!world.isHarsh() || random.nextBoolean())) {
             sessions.send(request);
         } else {
             begin(request, true);
@@ -208,6 +211,17 @@ public final class RequestClient implements SimNode.Clients {
         pending.put(id, sent);
         node.post(input(id, node, sent, node.now().nanos() + timeoutNanos));
         world.events.after(timeoutNanos, () -> requireAnswer(id, to, world.nowNanos()));
+        world.mayAbandon(() -> abandon(id));
+    }
+
+    private void abandon(long id) {
+        Attempt attempt = pending.remove(id);
+        if (attempt != null) {
+            // the reply may precede the cancellation
+            single.put(id, _ -> {});
+            node(attempt.node).post(new NodeInput.Cancel(id));
+            unknown(attempt);
+        }
     }
 
     private NodeInput input(long id, SimNode node, Attempt attempt, long deadlineNanos) {

@@ -129,7 +129,9 @@ public final class ServiceNodes implements SimApplication {
         process.scheduler()
                 .spawn(() -> {
                     try {
-                        R result = operation.apply(process.client());
+                        R result =
+                                process.scheduler()
+                                        .interruptibly(() -> operation.apply(process.client()));
                         cluster.after(
                                 0,
                                 () -> {

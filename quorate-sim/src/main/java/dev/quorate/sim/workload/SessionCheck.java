@@ -6,6 +6,7 @@ import dev.quorate.metadata.ClientTable;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.TimedHold;
 import dev.quorate.sim.world.World;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -66,14 +67,29 @@ public final class SessionCheck {
                 throw world.unsafe("a claim exists after its release: " + claim);
             }
         }
-        table().holds().forEach(this::checkTimed);
+        table().holds().forEach(hold -> checkTimed(hold, before));
     }
 
     private boolean isLive(ClaimSession session) {
         return session.expiresAtMicros() > newest.stampMicros();
     }
 
-    private void checkTimed(TimedHold hold) {
+    /// A client asks to keep a timed lock for a further time.
+    void keeps(String name, String holder, Duration time) {
+        TimedHold hold = table().hold(name, holder);
+        if (hold != null && !hold.isHeld(newest.stampMicros()) && time.isPositive()) {
+            world.reach("extensions of ended locks");
+        }
+    }
+
+    private void checkTimed(TimedHold hold, MetadataView before) {
+        TimedHold earlier = before.registry().clients().hold(hold.name(), hold.holder());
+        if (earlier != null
+                && earlier.token() == hold.token()
+                && !earlier.isHeld(before.stampMicros())
+                && hold.isHeld(newest.stampMicros())) {
+            throw world.unsafe("a timed lock is held after its end: " + hold);
+        }
         if (hold.isHeld(newest.stampMicros()) && !hold.equals(table().newestHold(hold.name()))) {
             throw world.unsafe("a timed lock has a successor while it is held: " + hold);
         }

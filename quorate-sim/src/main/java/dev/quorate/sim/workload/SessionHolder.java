@@ -148,17 +148,28 @@ public final class SessionHolder {
         nodes.send(
                 node -> node.hold(USER, "job", holder, time),
                 _ -> {
-                    nodes.send(
-                            node -> node.keep(USER, "job", holder, 1, time),
-                            _ -> {},
-                            this::refused);
-                    nodes.send(
-                            node -> node.keep(USER, "job", holder, 2, Duration.ZERO),
-                            _ -> {},
-                            this::refused);
+                    keep(holder, 1, time, time);
+                    keep(holder, 2, Duration.ZERO, time);
                 },
                 this::refused);
         work();
+    }
+
+    /// Extends or releases a timed lock: at once, or after a pause that may outlast the lock.
+    private void keep(String holder, int step, Duration time, Duration held) {
+        Runnable send =
+                () -> {
+                    shared.check.keeps("job", holder, time);
+                    nodes.send(
+                            node -> node.keep(USER, "job", holder, step, time),
+                            _ -> {},
+                            this::refused);
+                };
+        if (cluster.isHarsh() && cluster.random().chance(0.7)) {
+            cluster.after(cluster.random().nextLong(3 * held.toNanos()), send);
+        } else {
+            send.run();
+        }
     }
 
     private void claim() {

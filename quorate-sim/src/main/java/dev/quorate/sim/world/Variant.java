@@ -20,12 +20,18 @@ import java.util.function.Function;
 ///   frequency
 /// @param stormMillis maximum duration of the storm
 /// @param strikes the only fault events; does not limit faults that are chances per occasion
+/// @param edition of the simulator, which decides what a seed means; see [#EDITION]
 public record Variant(
         Optional<Integer> groups,
         Optional<Integer> clients,
         Optional<List<FaultKind>> faults,
         Optional<Integer> stormMillis,
-        Optional<List<FaultEvent>> strikes) {
+        Optional<List<FaultEvent>> strikes,
+        int edition) {
+    /// The present edition of the simulator. A change that gives most seeds another run begins a
+    /// new one, and recorded seeds name theirs, as in `0x2a@1`.
+    public static final int EDITION = 2;
+
     /// The run as drawn from the seed.
     public static final Variant AS_DRAWN =
             new Variant(
@@ -33,7 +39,8 @@ public record Variant(
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    EDITION);
 
     private static final String USAGE =
             "write groups=1,clients=2,faults=crash+cut,storm=500 (milliseconds), or faults=none";
@@ -47,7 +54,8 @@ public record Variant(
                     Optional.of(config.load().clients()),
                     Optional.of(faults.kinds()),
                     Optional.of((int) storm.toMillis()),
-                    Optional.empty());
+                    Optional.empty(),
+                    EDITION);
         }
     }
 
@@ -57,23 +65,34 @@ public record Variant(
     }
 
     private Variant withGroups(int most) {
-        return new Variant(Optional.of(most), clients, faults, stormMillis, strikes);
+        return new Variant(Optional.of(most), clients, faults, stormMillis, strikes, edition);
     }
 
     private Variant withClients(int most) {
-        return new Variant(groups, Optional.of(most), faults, stormMillis, strikes);
+        return new Variant(groups, Optional.of(most), faults, stormMillis, strikes, edition);
     }
 
     private Variant withFaults(List<FaultKind> by) {
-        return new Variant(groups, clients, Optional.of(by), stormMillis, strikes);
+        return new Variant(groups, clients, Optional.of(by), stormMillis, strikes, edition);
     }
 
     private Variant withStorm(int millis) {
-        return new Variant(groups, clients, faults, Optional.of(millis), strikes);
+        return new Variant(groups, clients, faults, Optional.of(millis), strikes, edition);
     }
 
     private Variant withStrikes(List<FaultEvent> by) {
-        return new Variant(groups, clients, faults, stormMillis, Optional.of(by));
+        return new Variant(groups, clients, faults, stormMillis, Optional.of(by), edition);
+    }
+
+    /// This variant in another edition.
+    public Variant inEdition(int other) {
+        return new Variant(groups, clients, faults, stormMillis, strikes, other);
+    }
+
+    /// Whether the run has what edition 2 has added: the latest cluster version by default, faults
+    /// that aim at steps, and clients that repeat and abandon calls.
+    public boolean isHarsh() {
+        return edition >= 2;
     }
 
     /// Reduces the size of a run.
@@ -137,8 +156,12 @@ public record Variant(
     /// The command that replays the run.
     public String replay(String scenario, long seed) {
         String words = toString();
-        return "./quorate sim --scenario %s --seed 0x%x%s"
-                .formatted(scenario, seed, words.isEmpty() ? "" : " --with " + words);
+        return "./quorate sim --scenario %s --seed 0x%x%s%s"
+                .formatted(
+                        scenario,
+                        seed,
+                        edition == EDITION ? "" : "@" + edition,
+                        words.isEmpty() ? "" : " --with " + words);
     }
 
     /// Parses the result of [#toString()].

@@ -2,6 +2,7 @@ package dev.quorate.sim.world;
 
 import dev.quorate.core.PlacementConfig;
 import dev.quorate.raft.RaftConfig;
+import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimApplication;
@@ -13,13 +14,15 @@ import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Shared state of one simulated run: time, random numbers, trace, current faults, and the creation
 /// of failure reports.
 public final class World {
-    /// The build that founds the cluster.
+    /// The oldest build.
     public static final int OLD_BUILD = 1;
 
     /// Supports one command more than [#OLD_BUILD].
@@ -36,7 +39,7 @@ public final class World {
     public Faults faults = Faults.NONE;
 
     /// The build with which all nodes begin.
-    public int firstBuild = OLD_BUILD;
+    public int firstBuild = NEW_BUILD;
 
     /// The application that runs beside each node's core; null for the simulator's own clients.
     public @Nullable SimApplication application;
@@ -70,6 +73,13 @@ public final class World {
     /// Whether vShards move between groups, so that clients must look for theirs.
     public boolean shardsMove;
 
+    /// How often the run has reached each rare situation.
+    public final Map<String, Integer> reached = new TreeMap<>();
+
+    /// The end of a [FaultKind#STALL]; 0 before it.
+    public long stalledUntilNanos;
+
+    private final Prng chances;
     private boolean leasesAreTrusted = true;
     private boolean clocksAreWild;
 
@@ -90,6 +100,12 @@ public final class World {
         this.config = config;
         this.trace = trace;
         this.random = new Prng(seed);
+        chances = new Prng(seed ^ 0xC4A2CEL).fork();
+    }
+
+    /// See [Variant#isHarsh].
+    public boolean isHarsh() {
+        return variant.isHarsh();
     }
 
     public long nowNanos() {
@@ -131,6 +147,34 @@ public final class World {
                 && occurred.add(event);
     }
 
+    /// Whether a fault occurs at this occasion.
+    ///
+    /// @param weight the factor for its chance
+    public boolean strikes(FaultKind kind, double weight) {
+        boolean strikes = faults.of(kind) > 0 && chances.chance(weight * faults.of(kind));
+        if (strikes) {
+            reach(kind.label());
+        }
+        return strikes;
+    }
+
+    /// Counts a rare situation, so that tests can require it.
+    public void reach(String situation) {
+        reached.merge(situation, 1, Integer::sum);
+    }
+
+    /// The time until all processes continue; 0 outside of a [FaultKind#STALL].
+    public long stallNanos() {
+        return Math.max(0, stalledUntilNanos - nowNanos());
+    }
+
+    /// Sometimes plans that a client abandons the call that it has just begun.
+    public void mayAbandon(Runnable abandon) {
+        if (strikes(FaultKind.ABANDON, 1)) {
+            events.after(chances.nextLong(100_000L << chances.nextInt(12)), abandon);
+        }
+    }
+
     /// Stops checking reads by lease: a monotonic clock is beyond the bound that leases allow. All
     /// other answers must stay correct (rule R11).
     public void distrustLeases() {
@@ -169,6 +213,10 @@ public final class World {
     /// their monotonic clocks, which must be nearly right.
     public void requireLogTime(long stampMicros) {
         long limit = SimClock.trueMicros(nowNanos()) + SimClock.SKEW_MICROS_MAX;
+        if (clocksJumped()) {
+            // a node whose wall clock jumps in a pause can measure it only with its drifting clock
+            limit += stalledUntilNanos / 1_000 * SimClock.DRIFT_PPM_MAX / 1_000_000;
+        }
         if (isLogTimeSound() && stampMicros > limit + RaftConfig.Timing.CLOCK_SKEW_MICROS_MAX) {
             throw unsafe("log time is %.3f s ahead".formatted((stampMicros - limit) / 1e6));
         }

@@ -27,8 +27,7 @@ class DirectoryScenarioTest {
     @ValueSource(longs = {1, 2, 3})
     void aLeaderWithAnOldDirectoryChangesNothing(long seed) {
         // given a group that has moved from n3 to n4, which n2 does not know
-        Simulation sim =
-                ScenarioSetup.founded(seed, SimConfig.ordinary(4, 1)).place(G1, N1, N2, N3);
+        Simulation sim = ScenarioSetup.quiet(seed, SimConfig.ordinary(4, 1)).place(G1, N1, N2, N3);
         sim.transfer(G1, N1).run(SECOND.multipliedBy(2));
         sim.dropMessages(GroupId.METADATA, N2).place(G1, N1, N4, N2).run(SECOND.multipliedBy(2));
 

@@ -95,7 +95,7 @@ class ManyGroupsScenarioTest {
 
     private static IdleWork idleWork(int groups) {
         SimConfig config = SimConfig.ordinary(3, groups);
-        Simulation sim = ScenarioSetup.founded(1, config).run(IDLE);
+        Simulation sim = ScenarioSetup.quiet(1, config).run(IDLE);
         long messages = sim.messagesSent();
         long events = sim.report().events();
         Duration time = SECOND.multipliedBy(5);
@@ -118,7 +118,7 @@ class ManyGroupsScenarioTest {
     private static void expectLeadersAfter(
             Duration idle, boolean mayLead, BiConsumer<Simulation, NodeId> fault) {
         for (long seed = 1; seed <= 3; seed++) {
-            Simulation sim = ScenarioSetup.founded(seed, SimConfig.ordinary(3, GROUPS)).run(idle);
+            Simulation sim = ScenarioSetup.quiet(seed, SimConfig.ordinary(3, GROUPS)).run(idle);
             NodeId node = leader(sim);
             fault.accept(sim, node);
             sim.runUntil(

@@ -25,6 +25,13 @@ final class ScenarioSetup {
         return new Simulation("scenario", seed, config).startAll();
     }
 
+    /// A founded cluster in which comparisons of replicas cause no entries or messages.
+    static Simulation quiet(long seed, SimConfig config) {
+        return new Simulation("scenario", seed, config)
+                .compareReplicasEvery(Duration.ofDays(1))
+                .startAll();
+    }
+
     static SimConfig config(int nodes) {
         return SimConfig.ordinary(nodes, 1).withClients(6, Duration.ofMillis(5));
     }

@@ -23,7 +23,11 @@ class UpgradeScenarioTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void nodesAreUpgradedOneByOneAndOneIsDowngradedForAWhile(long seed) {
-        Simulation sim = ScenarioSetup.busy(seed, 3).useProfile(ClientProfile.ORDINARY);
+        Simulation sim =
+                new Simulation("scenario", seed, ScenarioSetup.config(3), OLD)
+                        .startAll()
+                        .startClients()
+                        .useProfile(ClientProfile.ORDINARY);
         Duration pause = Duration.ofSeconds(2);
         sim.install(new NodeId(1), NEW).run(pause).install(new NodeId(2), NEW).run(pause);
         long refused = sim.refused(Code.UNSUPPORTED);

@@ -1,0 +1,24 @@
+package dev.quorate.sim;
+
+import dev.quorate.sim.world.SimTrace;
+import dev.quorate.sim.world.Variant;
+
+/// A seed with the edition of the simulator in which it runs.
+record RecordedSeed(long number, int edition) {
+    /// Reads `0x2a@1`, or `0x2a` for the present edition.
+    ///
+    /// @throws IllegalArgumentException with a message for the user, if the text is invalid
+    static RecordedSeed parse(String text) {
+        String[] parts = text.split("@", 2);
+        long edition = parts.length == 1 ? Variant.EDITION : SimRequest.seed(parts[1]);
+        if (edition < 1 || edition > Variant.EDITION) {
+            throw new IllegalArgumentException(
+                    text + " names an unknown edition; give 1 to " + Variant.EDITION);
+        }
+        return new RecordedSeed(SimRequest.seed(parts[0]), (int) edition);
+    }
+
+    Scenario.Draw draw() {
+        return new Scenario.Draw(number, Variant.AS_DRAWN.inEdition(edition), new SimTrace());
+    }
+}

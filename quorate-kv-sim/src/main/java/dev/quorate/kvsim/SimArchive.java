@@ -128,6 +128,10 @@ abstract class SimArchive {
     }
 
     private Backup backUp(ClusterExport export) {
+        if (program.cluster.isHarsh() && !isCalm && program.random.chance(0.1)) {
+            // a caller that has crashed never closes its views
+            var _ = export.cut();
+        }
         try (ClusterExport.Cut cut = export.cut()) {
             List<List<Bytes>> pieces = new ArrayList<>();
 

@@ -20,11 +20,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Links over a network that loses, duplicates and reorders datagrams, and after changes of
@@ -42,6 +47,51 @@ class BadNetworkTest {
         cluster.close();
         for (UdpRelay relay : relays) {
             relay.close();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void closingDialsInTheirHandshakesNeverBlocksABusyLoop() throws Exception {
+        Node callee = cluster.start(N2);
+        List<Node> callers = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            Duration handshake = Duration.ofMillis(100 + 30 * i);
+            Node caller =
+                    cluster.start(
+                            new NodeId(10 + i),
+                            1,
+                            0,
+                            options ->
+                                    options.withTimeouts(
+                                                    handshake,
+                                                    Duration.ofSeconds(5),
+                                                    Duration.ofSeconds(1))
+                                            .withRedial(
+                                                    Duration.ofMillis(1), Duration.ofMillis(2)));
+            callers.add(caller);
+            relay(callee, new UdpRelay.Conditions(0.3, 0.2, 10 + 10 * (i % 4)), i);
+        }
+        Random random = new Random(1);
+        for (int round = 0; round < 60; round++) {
+            List<CompletableFuture<Void>> turns = new ArrayList<>();
+            for (int i = 0; i < callers.size(); i++) {
+                Node caller = callers.get(i);
+                caller.peer(N2, relays.get(i).address());
+                long busyNanos = random.nextLong(300_000_000);
+                Executor loop =
+                        Objects.<Executor>requireNonNullElse(
+                                caller.links().sharedLoop(), Runnable::run);
+                turns.add(
+                        CompletableFuture.runAsync(
+                                () -> {
+                                    LockSupport.parkNanos(busyNanos);
+                                    caller.links().peers(Map.of());
+                                },
+                                CompletableFuture.delayedExecutor(
+                                        random.nextInt(200), TimeUnit.MILLISECONDS, loop)));
+            }
+            turns.forEach(turn -> assertThat(turn).succeedsWithin(TIMEOUT));
         }
     }
 

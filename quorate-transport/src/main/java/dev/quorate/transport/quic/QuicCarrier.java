@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A dialled QUIC connection, with one permanent stream per lane.
 public final class QuicCarrier extends ChannelInboundHandlerAdapter implements Carrier {
+    /// The transport error code of RFC 9000, §20.1.
+    private static final int NO_ERROR = 0;
+
     private final DialedConnection connection;
     private final NodeId peer;
     private final @Nullable QuicStreamChannel[] lanes;
@@ -111,10 +114,12 @@ public final class QuicCarrier extends ChannelInboundHandlerAdapter implements C
         closed = true;
         QuicChannel open = channel;
         if (open != null) {
+            // With an application's code, quiche may emit ACKs without end while the handshake is
+            // unconfirmed, which blocks this loop. The accepting side only logs the close.
             var _ =
                     open.close(
-                            true,
-                            code.number(),
+                            /* applicationClose= */ false,
+                            NO_ERROR,
                             Unpooled.wrappedBuffer(MessageText.utf8(sentence)));
         }
     }

@@ -116,6 +116,16 @@ final class PartQueue {
         List<String> command = new ArrayList<>(part.command());
         if (part.hasTests()) {
             command.add("--reports-dir=" + directory);
+            // Java hides the arguments of a process with a long command line, and some tests read
+            // them
+            Path file =
+                    Files.write(
+                            directory.resolve("arguments"),
+                            command.stream()
+                                    .skip(1)
+                                    .map(word -> '"' + word.replace("\\", "\\\\") + '"')
+                                    .toList());
+            command = List.of(command.getFirst(), "@" + file);
         }
         long beganNanos = System.nanoTime();
         Process process =

@@ -21,7 +21,7 @@ public final class IdentityConflicts {
 
     /// What is wrong.
     public enum Kind {
-        /// A node has refused to start in a copy.
+        /// A node has refused to start in a copy, or waits for its peers.
         COPY_NOT_STARTED,
         /// A link was refused, because one end runs in a copy.
         COPY_RUNS,
@@ -41,14 +41,41 @@ public final class IdentityConflicts {
     private record Sighting(Conflict conflict, long untilNanos, Predicate<MetadataView> lasts) {}
 
     private final ClusterId cluster;
+    private final boolean mayYield;
+    private String whyYields = "";
+    private long yieldsUntilNanos;
     private final List<Sighting> sightings = new ArrayList<>();
 
-    public IdentityConflicts(ClusterId cluster) {
+    /// @param mayYield whether this node has founded its cluster, and no `cluster.id` confirms that
+    ///   this was meant
+    public IdentityConflicts(ClusterId cluster, boolean mayYield) {
+        this.mayYield = mayYield;
         this.cluster = cluster;
     }
 
-    /// Takes a notice that another node has sent, or has replied with.
+    /// Takes the notice of a node that lists this one as a founder. If that belongs to another
+    /// working cluster, this founder has founded again, and yields.
     public void noticed(MemberNotice other, long nowNanos) {
+        if (mayYield && other.hasMajority() && !other.cluster().equals(cluster)) {
+            whyYields =
+                    "this node has founded cluster %s beside the working cluster %s of %s, and refuses clients: empty its directory to rejoin, or set cluster.id to the first id to keep it"
+                            .formatted(cluster, other.cluster(), other.name());
+            yieldsUntilNanos = nowNanos + KEPT_NANOS;
+        }
+        met(other, cluster, other.cluster(), nowNanos);
+    }
+
+    /// Takes the notice with which a listed founder has replied.
+    public void replied(MemberNotice founder, long nowNanos) {
+        met(founder, founder.cluster(), cluster, nowNanos);
+    }
+
+    /// Why this node refuses clients; empty if it does not.
+    public String whyYields(long nowNanos) {
+        return nowNanos - yieldsUntilNanos < 0 ? whyYields : "";
+    }
+
+    private void met(MemberNotice other, ClusterId newer, ClusterId older, long nowNanos) {
         String name = other.name();
         if (!other.copyOf().isEmpty()) {
             add(
@@ -64,8 +91,8 @@ public final class IdentityConflicts {
                     new Conflict(
                             Kind.SECOND_CLUSTER,
                             name,
-                            "%s belongs to a second cluster with the same name and secret: %s, not %s."
-                                    .formatted(name, other.cluster(), cluster)),
+                            "%s belongs to another cluster: a listed founder of cluster %s is now in the second cluster %s."
+                                    .formatted(name, older, newer)),
                     nowNanos + KEPT_NANOS,
                     _ -> true);
         }

@@ -12,9 +12,17 @@ import java.util.function.Predicate;
 /// @param name the sender's announced address
 /// @param copyOf if the sender has refused to start in another node's directory, that node's name;
 ///   otherwise empty
-public record MemberNotice(ClusterId cluster, String name, String copyOf) {
+/// @param hasMajority whether the sender hears a majority of group 0, and so is not merely left
+///   over
+public record MemberNotice(ClusterId cluster, String name, String copyOf, boolean hasMajority) {
     /// Interval at which members send it.
     public static final long PERIOD_NANOS = 1_000_000_000;
+
+    /// The notice of a running member.
+    public static MemberNotice of(
+            ClusterId cluster, String name, MetadataView view, Predicate<NodeId> isHeard) {
+        return new MemberNotice(cluster, name, "", MemberSilence.hearsMajority(view, isHeard));
+    }
 
     /// The founders that get this notice now. Only the first one can found a cluster, so the others
     /// get every tenth.

@@ -59,7 +59,7 @@ public final class MemberSilence {
         return observedNanos - silentSinceNanos.getOrDefault(node, observedNanos);
     }
 
-    private static boolean hearsMajority(MetadataView view, Predicate<NodeId> isHeard) {
+    static boolean hearsMajority(MetadataView view, Predicate<NodeId> isHeard) {
         GroupInfo zero = view.routing().group(GroupId.METADATA);
         return zero != null
                 && 2 * zero.voters().stream().filter(one -> isHeard.test(one.node())).count()

@@ -228,6 +228,8 @@ final class ProblemChecks {
                 List.of(),
                 List.of(),
                 /* relays= */ List.of(),
-                /* conflicts= */ List.of());
+                /* conflicts= */ List.of(),
+                /* whyYields= */ "",
+                /* whyHung= */ "");
     }
 }

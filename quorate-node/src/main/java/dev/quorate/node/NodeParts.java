@@ -178,12 +178,10 @@ final class NodeParts {
                 "links");
         startGossip();
         peers.start(links);
+        long lastId = catalog.bootEpoch() << BOOT_EPOCH_SHIFT;
         gateway =
                 new RequestGateway(
-                        reactor,
-                        catalog.bootEpoch() << BOOT_EPOCH_SHIFT,
-                        health::whyClosed,
-                        boundary);
+                        reactor, lastId, health::whyClosed, identityWatch::whyYields, boundary);
         port.open(gateway);
         transactions = new JobRunner(gateway, view, loadMeter, mailbox::post);
         reactor.coordinateFor(transactions);
@@ -222,6 +220,7 @@ final class NodeParts {
                         identityWatch.close();
                         linked.close();
                     },
+                    identityWatch::whyYields,
                     "reactor",
                     "links",
                     "peers");
@@ -363,7 +362,7 @@ final class NodeParts {
         LinkDatagrams datagrams = new LinkDatagrams(links);
         liveness.start((to, datagram) -> {
             // other nodes must not take this one for alive while it serves nothing
-            if (reactor.stall().isEmpty()) {
+            if (reactor.stall().isEmpty() && !copyGuard.isWaiting()) {
                 datagrams.send(to, datagram);
             }
         });
@@ -648,6 +647,10 @@ final class NodeParts {
 
     IdentityWatch identityWatch() {
         return identityWatch;
+    }
+
+    String whyHung() {
+        return reactor.whyHung();
     }
 
     LoadMeter loadMeter() {

@@ -45,7 +45,9 @@ final class NodeSampler implements Supplier<NodeSample> {
                 node.transactionStatus().groups(),
                 certificates(metadata),
                 relays(),
-                parts.identityWatch().conflicts());
+                parts.identityWatch().conflicts(),
+                parts.identityWatch().whyYields(),
+                parts.whyHung());
     }
 
     private List<HealthReport.RelayedPeer> relays() {

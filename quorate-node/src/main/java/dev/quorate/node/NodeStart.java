@@ -105,7 +105,7 @@ final class NodeStart {
     }
 
     IdentityWatch identityWatch(MetadataPort port) {
-        return new IdentityWatch(config, decision.cluster(), port::view);
+        return new IdentityWatch(config, decision, copyGuard, port::view);
     }
 
     Network network() {

@@ -85,7 +85,7 @@ public final class SteppedNode implements Cluster {
         tracker = new ViewTracker(cluster, self);
         NodeBoundary boundary = new NodeBoundary(scheduler::nanos);
         zero = new MetadataPort(tracker, boundary);
-        gateway = new RequestGateway(new Inputs(), lastRequestId, () -> "", boundary);
+        gateway = new RequestGateway(new Inputs(), lastRequestId, () -> "", () -> "", boundary);
         zero.open(gateway);
         load = new LoadMeter(scheduler.nanos());
         transactions = new JobRunner(gateway, tracker, load, core);

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.message.Read;
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.StartRefused;
@@ -187,8 +189,10 @@ class QuorateBuilderTest {
     @Test
     @Tag("full")
     void secondClusterThatNoMemberCouldPreventIsReportedOnBothSides() throws IOException {
-        try (Quorate _ = node(0, 1).start()) {
-            node(1, 1).start().close();
+        try (Quorate first = node(0, 1).start();
+                Quorate _ = node(1, 1).start();
+                Quorate _ = node(2, 1).start()) {
+            await().atMost(LIMIT).until(() -> first.health().safeToStop().isSafe());
         }
         Files.move(home(0), directory.resolve("lost"));
         Quorate second = begin(node(0, 1)).await(LIMIT);
@@ -196,6 +200,20 @@ class QuorateBuilderTest {
         try (Quorate member = Quorate.start(node(1, 1).load(), Services.of())) {
             awaitProblem(second, Problem.Kind.SECOND_CLUSTER);
             awaitProblem(member, Problem.Kind.SECOND_CLUSTER);
+            assertThat(second.health().whyNotReady())
+                    .as("beside one node that is left over")
+                    .isEmpty();
+
+            var _ = begin(node(2, 1));
+            await().atMost(LIMIT)
+                    .until(() -> second.whyClientsLeave().contains("beside the working cluster"));
+            assertThat(second.health().whyNotReady()).contains("empty its directory");
+            assertThat(
+                            second.groupZero()
+                                    .propose(
+                                            new MetadataEntry.SetClusterSetting("test.write", "1")))
+                    .isInstanceOf(Outcome.Rejected.class);
+            assertThat(member.whyClientsLeave()).doesNotContain("beside");
         }
     }
 

@@ -78,7 +78,9 @@ final class FormingMachine {
             List<Bytes> keys = held.hasTicket() ? held.cluster().founderKeys : List.of();
             policy = new AdmissionPolicy(held.cluster().id, held.node(), keys, REPLACE_AFTER_NANOS);
             later(run.random.nextLong(MemberSilence.PERIOD_NANOS), this::tick);
-            conflicts = new IdentityConflicts(held.cluster().id);
+            conflicts =
+                    new IdentityConflicts(
+                            held.cluster().id, held.node().value() == 1 && expected == null);
             later(MemberNotice.PERIOD_NANOS, () -> sendNotices(1));
         }
     }
@@ -220,7 +222,8 @@ final class FormingMachine {
     }
 
     private MemberNotice notice() {
-        return new MemberNotice(Objects.requireNonNull(seat).cluster().id, name, "");
+        return MemberNotice.of(
+                Objects.requireNonNull(seat).cluster().id, name, view, run.heardBy(this)::contains);
     }
 
     private void sendNotices(long period) {
@@ -239,7 +242,18 @@ final class FormingMachine {
             formation.noticed(other);
         } else if (conflicts != null) {
             int before = conflicts.current(view, run.now()).size();
+            boolean mustYield =
+                    !conflicts.whyYields(run.now()).isEmpty()
+                            || (other.hasMajority()
+                                    && expected == null
+                                    && Objects.requireNonNull(seat).node().value() == 1
+                                    && !other.cluster().equals(notice().cluster()));
             conflicts.noticed(other, run.now());
+            run.require(
+                    mustYield != conflicts.whyYields(run.now()).isEmpty(),
+                    name
+                            + " must refuse clients exactly if it has founded beside a working"
+                            + " cluster");
             var after = conflicts.current(view, run.now());
             run.require(
                     other.cluster().equals(notice().cluster())

@@ -69,7 +69,10 @@ public final class CopyGuard {
                                     !peer.id().equals(decision.self()) && !peer.spkiPin().isEmpty())
                             .forEach(peer -> awaited.add(peer.id()));
             case REFUSE -> {
-                informFounders(config, new MemberNotice(decision.cluster(), name, saved));
+                informFounders(
+                        config,
+                        new MemberNotice(
+                                decision.cluster(), name, saved, /* hasMajority= */ false));
                 throw new StartRefused(renaming.sentence());
             }
         }

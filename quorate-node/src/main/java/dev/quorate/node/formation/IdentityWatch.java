@@ -7,7 +7,7 @@ import dev.quorate.enrolment.MemberNotice;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.config.FormationSettings;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.types.ClusterId;
+import dev.quorate.node.directory.StartDecision;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,17 +21,30 @@ import java.util.function.Supplier;
 public final class IdentityWatch implements AutoCloseable {
     private final FormationSettings settings;
     private final FounderCalls calls;
-    private final MemberNotice own;
+    private final NodeId self;
+    private final CopyGuard guard;
+    private volatile MemberNotice own;
+    private volatile String whyYields = "";
     private final Supplier<MetadataView> views;
     private final IdentityConflicts conflicts;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    public IdentityWatch(QuorateConfig config, ClusterId cluster, Supplier<MetadataView> views) {
+    public IdentityWatch(
+            QuorateConfig config,
+            StartDecision start,
+            CopyGuard guard,
+            Supplier<MetadataView> views) {
+        this.guard = guard;
+        self = start.self();
         this.views = views;
         settings = config.formation();
         calls = new FounderCalls(config);
-        own = new MemberNotice(cluster, config.links().announced(), "");
-        conflicts = new IdentityConflicts(cluster);
+        own =
+                new MemberNotice(
+                        start.cluster(), config.links().announced(), "", /* hasMajority= */ false);
+        conflicts =
+                new IdentityConflicts(
+                        start.cluster(), self.value() == 1 && settings.cluster() == null);
     }
 
     /// Sends notices until [#close], if the node has founders.
@@ -44,7 +57,13 @@ public final class IdentityWatch implements AutoCloseable {
     /// Takes another node's notice, and returns this node's.
     public synchronized MemberNotice noticed(MemberNotice other) {
         conflicts.noticed(other, System.nanoTime());
+        whyYields = conflicts.whyYields(System.nanoTime());
         return own;
+    }
+
+    /// See [IdentityConflicts#whyYields]. Takes no lock.
+    public String whyYields() {
+        return whyYields;
     }
 
     /// See [IdentityConflicts#inquired].
@@ -71,6 +90,13 @@ public final class IdentityWatch implements AutoCloseable {
                             "%s is the only founder of cluster %s: if it loses its directory while no member reaches it, it founds a second cluster."
                                     .formatted(own.name(), own.cluster())));
         }
+        if (guard.isWaiting()) {
+            all.add(
+                    new Conflict(
+                            IdentityConflicts.Kind.COPY_NOT_STARTED,
+                            own.name(),
+                            "Node %d does not vote: %s.".formatted(self.value(), guard.trouble())));
+        }
         return all;
     }
 
@@ -84,6 +110,7 @@ public final class IdentityWatch implements AutoCloseable {
             for (long period = 1;
                     !closed.await(MemberNotice.PERIOD_NANOS, TimeUnit.NANOSECONDS);
                     period++) {
+                update(isHeard);
                 // a call to a machine that is away lasts longer than its successor waits
                 for (String founder :
                         own.recipients(settings.founders(), views.get(), isHeard, period)) {
@@ -95,10 +122,17 @@ public final class IdentityWatch implements AutoCloseable {
         }
     }
 
+    private synchronized void update(Predicate<NodeId> isHeard) {
+        own = MemberNotice.of(own.cluster(), own.name(), views.get(), isHeard.or(self::equals));
+        whyYields = conflicts.whyYields(System.nanoTime());
+    }
+
     private void send(String founder) {
         MemberNotice reply = calls.send(founder, own);
         if (reply != null) {
-            noticed(reply);
+            synchronized (this) {
+                conflicts.replied(reply, System.nanoTime());
+            }
         }
     }
 }

@@ -129,8 +129,8 @@ public final class HealthMonitor {
                     !Probes.leaderless(observe(sample, host.jobs())).isEmpty()
                             || Probes.diskHangs(sample.replicas())
                             || cluster.view().groupOfVShard().isEmpty();
-            if (!isSuspect) {
-                judged("");
+            if (!isSuspect || !sample.whyYields().isEmpty()) {
+                judged(sample.whyYields());
             } else if (isJudging.compareAndSet(false, true)) {
                 scheduler.spawn(this::judge);
             }
@@ -236,7 +236,8 @@ public final class HealthMonitor {
 
     /// Why this process should be restarted; empty if it should not. Does not block.
     public String whyHung() {
-        return Probes.whyHung(samples.get().replicas());
+        NodeSample sample = samples.get();
+        return sample.whyHung().isEmpty() ? Probes.whyHung(sample.replicas()) : sample.whyHung();
     }
 
     /// Which voters on this node have not caught up since its start; empty for none. Does not
@@ -250,6 +251,9 @@ public final class HealthMonitor {
     /// seconds.
     public String whyNotReady() {
         NodeSample sample = samples.get();
+        if (!sample.whyYields().isEmpty()) {
+            return sample.whyYields();
+        }
         String hung = Probes.whyHung(sample.replicas());
         String own =
                 hung.isEmpty() ? Probes.whyCatchingUp(cluster.view(), sample.replicas()) : hung;

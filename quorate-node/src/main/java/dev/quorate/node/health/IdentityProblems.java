@@ -33,9 +33,10 @@ final class IdentityProblems {
                     Kind.DIRECTORY_COPIED.critical(
                             subject,
                             sentence,
-                            "Stop the copy, and delete its directory. If the remaining node is"
-                                + " still refused, run `quorate nodes remove` for it, and let it"
-                                + " join with an empty directory.");
+                            "Stop one of the two processes: `quorate nodes` has the address of the"
+                                + " one that the cluster uses. If the other is still refused after"
+                                + " its restart, run `quorate nodes remove` for it, and let it join"
+                                + " with an empty directory.");
             case EMPTIED ->
                     Kind.DIRECTORY_EMPTIED.warning(
                             subject,
@@ -46,9 +47,9 @@ final class IdentityProblems {
                     Kind.SECOND_CLUSTER.critical(
                             subject,
                             sentence,
-                            "Stop the nodes of the newer cluster, after saving what clients have"
-                                + " written there. Empty their directories, and start them with the"
-                                + " cluster.id of the older one.");
+                            "Check which one has your data: usually the founder has lost its"
+                                + " directory. Stop the nodes of the other, move their directories"
+                                + " away, and start them with the right cluster.id.");
             case SOLE_FOUNDER ->
                     Kind.CLUSTER_ID_MISSING.warning(
                             subject,

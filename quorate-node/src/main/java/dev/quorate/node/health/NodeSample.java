@@ -10,6 +10,8 @@ import java.util.List;
 ///
 /// @param unreachable other nodes without a link, or that the failure detector considers gone
 /// @param certificates of the links and the CA
+/// @param whyYields see [IdentityConflicts#whyYields]
+/// @param whyHung where the reactor hangs; empty if it runs
 public record NodeSample(
         MetadataView metadata,
         String state,
@@ -19,4 +21,6 @@ public record NodeSample(
         List<TransactionStatus.Group> locks,
         List<HostFacts.Expiry> certificates,
         List<HealthReport.RelayedPeer> relays,
-        List<IdentityConflicts.Conflict> conflicts) {}
+        List<IdentityConflicts.Conflict> conflicts,
+        String whyYields,
+        String whyHung) {}

@@ -42,6 +42,7 @@ public final class Reactor implements RequestQueue {
     private static final long SLEEP_NANOS_MAX = Duration.ofSeconds(1).toNanos();
     private static final long LATE_NANOS = Duration.ofMillis(1).toNanos();
     private static final long STALLED_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long HUNG_NANOS = Duration.ofSeconds(30).toNanos();
 
     /// Readiness waits for replicas that catch up, so their status is published more often.
     private static final long CATCHING_UP_NANOS = Duration.ofMillis(50).toNanos();
@@ -194,6 +195,11 @@ public final class Reactor implements RequestQueue {
         }
         return "this node's reactor has not responded for %d s; it is in %s"
                 .formatted(Duration.ofNanos(nanos).toSeconds(), where);
+    }
+
+    /// The [#stall], once it has lasted so long that the process should be restarted.
+    public String whyHung() {
+        return System.nanoTime() - turnBeganNanos < HUNG_NANOS ? "" : stall();
     }
 
     /// Ends the reactor once no request is pending, at the latest after `grace`, and returns when

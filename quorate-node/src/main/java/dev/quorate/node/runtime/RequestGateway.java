@@ -33,6 +33,7 @@ public final class RequestGateway {
     private final RequestQueue reactor;
     private final AtomicLong lastRequestId;
     private final Supplier<String> closed;
+    private final Supplier<String> suspended;
     private final Executor callbacks;
     private final NodeBoundary boundary;
     private final boolean awaitsResults;
@@ -42,15 +43,18 @@ public final class RequestGateway {
     /// @param lastRequestId ids count up from here; two starts of a node must not share ids, or a
     ///   late answer from a peer could be matched to another request
     /// @param closed why requests are refused; empty while they are accepted
+    /// @param suspended the same for a cause that may end
     public RequestGateway(
             RequestQueue reactor,
             long lastRequestId,
             Supplier<String> closed,
+            Supplier<String> suspended,
             NodeBoundary boundary) {
         this(
                 reactor,
                 new AtomicLong(lastRequestId),
                 closed,
+                suspended,
                 Runnable::run,
                 boundary,
                 /* awaitsResults= */ false);
@@ -60,6 +64,7 @@ public final class RequestGateway {
             RequestQueue reactor,
             AtomicLong lastRequestId,
             Supplier<String> closed,
+            Supplier<String> suspended,
             Executor callbacks,
             NodeBoundary boundary,
             boolean awaitsResults) {
@@ -68,6 +73,7 @@ public final class RequestGateway {
         this.reactor = reactor;
         this.lastRequestId = lastRequestId;
         this.closed = closed;
+        this.suspended = suspended;
         this.callbacks = callbacks;
     }
 
@@ -75,13 +81,19 @@ public final class RequestGateway {
     /// on the reactor thread, which must never block.
     public RequestGateway completingOn(Executor executor) {
         return new RequestGateway(
-                reactor, lastRequestId, closed, executor, boundary, awaitsResults);
+                reactor, lastRequestId, closed, suspended, executor, boundary, awaitsResults);
     }
 
     /// The same gateway for [dev.quorate.node.Shards#awaitingResults].
     public RequestGateway awaitingResults() {
         return new RequestGateway(
-                reactor, lastRequestId, closed, callbacks, boundary, /* awaitsResults= */ true);
+                reactor,
+                lastRequestId,
+                closed,
+                suspended,
+                callbacks,
+                boundary,
+                /* awaitsResults= */ true);
     }
 
     /// Offset from this node's wall clock to the cluster's time.
@@ -186,6 +198,7 @@ public final class RequestGateway {
     private CompletableFuture<Outcome> enter(
             long id, NodeInput input, Bytes payload, @Nullable Consumer<WriteTimes> times) {
         String why = closed.get();
+        why = why.isEmpty() ? suspended.get() : why;
         if (!why.isEmpty()) {
             return refuse(Code.STOPPING, Retry.LATER, why);
         }

@@ -61,6 +61,7 @@ public final class InquiryCodec {
             cluster(notice.cluster(), out);
             EnrolmentCodec.text(notice.name(), out);
             EnrolmentCodec.text(notice.copyOf(), out);
+            out.writeBoolean(notice.hasMajority());
         });
     }
 
@@ -72,7 +73,8 @@ public final class InquiryCodec {
                         message,
                         in -> {
                             in.skipNBytes(2);
-                            return new MemberNotice(cluster(in), cause(in), cause(in));
+                            return new MemberNotice(
+                                    cluster(in), cause(in), cause(in), in.readBoolean());
                         });
     }
 

@@ -7,6 +7,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.enrolment.Claim;
 import dev.quorate.enrolment.Inquiry;
 import dev.quorate.enrolment.InquiryReply;
+import dev.quorate.enrolment.MemberNotice;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.transport.CertificateRequest;
 import dev.quorate.transport.ClusterCa;
@@ -138,6 +139,13 @@ class SecretExchangeTest {
 
     @Test
     void truncatedInquiryIsRefused() {
+        MemberNotice notice = new MemberNotice(new ClusterId(1, 2), "b:1", "a:1", true);
+        byte[] encoded = InquiryCodec.encode(notice);
+        for (int length = 2; length < encoded.length; length++) {
+            byte[] part = Arrays.copyOf(encoded, length);
+            assertThatThrownBy(() -> InquiryCodec.decodeNotice(part))
+                    .isInstanceOf(IOException.class);
+        }
         byte[] whole = InquiryCodec.encode(INQUIRY);
         for (int length = 0; length < whole.length; length += 7) {
             byte[] part = Arrays.copyOf(whole, length);

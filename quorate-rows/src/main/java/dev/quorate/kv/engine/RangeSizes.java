@@ -21,6 +21,10 @@ final class RangeSizes {
     /// Work of one scan, and of one call of [#of], in bytes.
     private static final long SLICE_BYTES = 8 << 20;
 
+    /// A range up to this size can multiply between two rounds of the scanner, and is cheap to
+    /// scan.
+    private static final long SMALL_BYTES = 64 << 10;
+
     /// The work of visiting a row, in the same unit.
     private static final long ROW_WORK_BYTES = 512;
 
@@ -81,9 +85,9 @@ final class RangeSizes {
             return Math.max(1, keyLength - from.length) + (long) valueLength;
         }
 
-        boolean hadRows() {
+        boolean wasLarge() {
             ScannedSize known = size;
-            return known != null && known.bytes() > 0;
+            return known != null && known.bytes() > SMALL_BYTES;
         }
 
         boolean isStale() {
@@ -102,13 +106,13 @@ final class RangeSizes {
         this.clock = clock;
     }
 
-    /// See [Engine#sizes]. Measures new and formerly empty ranges as far as one slice of work goes.
+    /// See [Engine#sizes]. Measures new and formerly small ranges as far as one slice of work goes.
     List<Long> of(List<Engine.Range> asked) {
         List<Long> sizes = new ArrayList<>();
         long leftBytes = SLICE_BYTES;
         for (Engine.Range range : asked) {
             SizedRange one = register(range);
-            if (leftBytes > 0 && one.isStale() && !one.hadRows()) {
+            if (leftBytes > 0 && one.isStale() && !one.wasLarge()) {
                 leftBytes = new SizeScan(one).advance(leftBytes);
             }
             ScannedSize known = one.size;

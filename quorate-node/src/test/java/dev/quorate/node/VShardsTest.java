@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,7 @@ class VShardsTest {
     }
 
     @Test
+    @Tag("full")
     void aKeyAboveTheLimitsOfEntriesAndOfTheJsonParserMoves() throws Exception {
         Service<Integer, Integer, String> texts = Json.service("texts", Texts::new);
         String key = "k".repeat(50_001);

@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("full")
 class MigrationScenarioTest {
     private static final GroupId G1 = new GroupId(1);
     private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -10,6 +10,7 @@ import dev.quorate.transport.TestCluster.Node;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The ACKs of a real QUIC link, counted on the network.
@@ -20,6 +21,7 @@ class AckCountTest {
     private final Semaphore arrived = new Semaphore(0);
 
     @Test
+    @Tag("full")
     void smallPacketsOfABusyLinkShareTheirAcks() throws Exception {
         try (TestCluster cluster = new TestCluster()) {
             // given

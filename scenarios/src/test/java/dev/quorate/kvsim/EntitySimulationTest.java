@@ -8,6 +8,7 @@ import dev.quorate.entity.Entity;
 import dev.quorate.message.Write;
 import dev.quorate.service.Since;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EntitySimulationTest {
@@ -36,6 +37,7 @@ class EntitySimulationTest {
     }
 
     @Test
+    @Tag("full")
     void fixedSeedsCoverEveryOperation() {
         assertThat(EntityScenario.ENTITIES.count(1, 6))
                 .containsKeys(

@@ -29,6 +29,7 @@ class PlainPortScenarioTest {
     }
 
     @Test
+    @Tag("full")
     void noGreedyClientMakesAModestOneFail() {
         assertThat(PlainPortScenario.STORE_GREEDY.count(1, 3))
                 .containsKeys(
@@ -40,6 +41,7 @@ class PlainPortScenarioTest {
     }
 
     @Test
+    @Tag("full")
     void theLogEntriesOfARequestDoNotGrowWithItsKeys() {
         assertThat(PlainPortScenario.STORE_WIDE.count(1, 2))
                 .containsKeys("measured requests", "competitions");

@@ -25,6 +25,8 @@ class StoreScenarioTest {
     }
 
     @TestFactory
+    @Tag("full")
+    @Tag("always")
     Stream<DynamicTest> seedsThatOnceFailedPass() throws IOException {
         return Files.readAllLines(Path.of("src/test/resources/regressions.txt")).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))

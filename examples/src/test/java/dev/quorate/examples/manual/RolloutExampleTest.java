@@ -10,6 +10,7 @@ import dev.quorate.service.Services;
 import dev.quorate.service.Since;
 import dev.quorate.sim.ServiceSimulation;
 import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The rehearsal of a rollout, for the section "Tests" in `docs/embedding.md`.
@@ -77,6 +78,7 @@ class RolloutExampleTest {
     }
 
     @Test
+    @Tag("full")
     void feesCanBeRolledOutAndBack() {
         ServiceSimulation.rollout(Services.of(OLD), Services.of(NEW), Payments::new)
                 .seeds(1, 3)

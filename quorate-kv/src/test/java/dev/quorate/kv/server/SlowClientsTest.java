@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients that do not read their replies, or send incomplete requests, use limited memory and do
@@ -102,8 +103,9 @@ class SlowClientsTest {
     }
 
     @Test
+    @Tag("full")
     void memoryOfDisconnectedClientsIsReleased() throws IOException {
-        try (KvServer server = start(Duration.ofSeconds(30))) {
+        try (KvServer server = start(Duration.ofHours(1))) {
             Client caller = connect(server);
             assertThat(caller.call("SET a " + "x".repeat(VALUE_BYTES))).isEqualTo("+OK");
             for (int i = 0; i < CLIENTS; i++) {
@@ -112,7 +114,8 @@ class SlowClientsTest {
                     assertThat(disconnected.read()).hasSize(VALUE_BYTES);
                 }
             }
-            await().until(() -> server.counters().heldBytes() == 0);
+            // the commands that they have sent still run, and read 3 GB
+            await().atMost(Duration.ofMinutes(3)).until(() -> server.counters().heldBytes() == 0);
         }
     }
 

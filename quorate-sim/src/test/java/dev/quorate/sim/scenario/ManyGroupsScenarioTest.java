@@ -19,6 +19,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Rules R12 and R13: what groups on the same nodes may conclude from each other's messages.
 ///
 /// Rule R13: otherwise a group has no leader after a quick restart of its leader's node.
+@Tag("full")
 class ManyGroupsScenarioTest {
     private static final int GROUPS = 8;
 

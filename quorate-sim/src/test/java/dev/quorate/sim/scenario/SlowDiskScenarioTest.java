@@ -10,6 +10,7 @@ import dev.quorate.sim.Faults;
 import dev.quorate.sim.Simulation;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// The next leader is expected within one second plus the time of ten writes, which allows for a
 /// split vote, and its first commit after three more.
+@Tag("full")
 class SlowDiskScenarioTest {
     @ParameterizedTest
     @CsvSource({"3, 480", "3, 1000", "3, 2000", "5, 480", "5, 1000", "5, 2000"})

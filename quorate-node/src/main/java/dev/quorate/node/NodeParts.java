@@ -226,10 +226,10 @@ final class NodeParts {
                     "peers");
             linked.reportTo(identityWatch::noticed, identityWatch::inquired);
             // the link to a killed founder stays up for longer than its successor waits
-            identityWatch.start(peer ->
-                    view.view().node(peer) instanceof ClusterView.Node seen
-                            && seen.linkUp()
-                            && seen.reach() == ClusterView.Reach.ALIVE);
+            identityWatch.start(peer -> {
+                ClusterView.Node seen = view.view().node(peer);
+                return seen != null && seen.linkUp() && seen.reach() == ClusterView.Reach.ALIVE;
+            });
         }
     }
 

@@ -154,7 +154,8 @@ public final class ClusterSecurity implements AutoCloseable {
     /// @hidden
     public void reportTo(
             Function<MemberNotice, MemberNotice> notices, Consumer<Inquiry> inquiries) {
-        if (registrar instanceof SecretRegistrar started) {
+        SecretRegistrar started = registrar;
+        if (started != null) {
             started.reportTo(notices, inquiries);
         }
     }

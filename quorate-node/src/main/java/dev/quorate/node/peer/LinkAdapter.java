@@ -86,8 +86,8 @@ public final class LinkAdapter implements Links.Listener {
 
     @Override
     public void linkUp(NodeId peer) {
-        if (guard instanceof CopyGuard waiting) {
-            waiting.acceptedBy(peer);
+        if (guard != null) {
+            guard.acceptedBy(peer);
         }
         refused.removeIf(known -> known.peer().equals(peer));
         mailbox.post(new NodeInput.LinkChanged(peer, true));
@@ -160,7 +160,7 @@ public final class LinkAdapter implements Links.Listener {
                 addressReceived(from, new PeerMessage.PeerAddress(from, bootEpoch, address));
             } else if (message instanceof PeerMessage.PeerAddress place) {
                 addressReceived(from, place);
-            } else if (guard instanceof CopyGuard copy && copy.isWaiting()) {
+            } else if (guard != null && guard.isWaiting()) {
                 dropped.getAndIncrement();
             } else if (message instanceof PeerMessage.AnswerPart part) {
                 partReceived(from, part);
@@ -238,8 +238,8 @@ public final class LinkAdapter implements Links.Listener {
 
     @Override
     public void copyRefused(NodeId copy, String why) {
-        if (watch instanceof IdentityWatch reporting) {
-            reporting.refused(copy, why);
+        if (watch != null) {
+            watch.refused(copy, why);
         }
     }
 

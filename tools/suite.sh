@@ -3,7 +3,7 @@
 # For ./build and .ci/run: builds once, then runs lints, tests and mutants (dev.quorate.suite.Suite).
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
-home=$PWD/target/suite scope=("$1") accepted=same
+home=$PWD/target/suite scope=("$1") accepted=same recompiles=true
 shift
 [ "${1:-}" != --failed ] || { accepted=any; shift; }
 git rev-parse HEAD >/dev/null || { echo "The full tier needs a Git clone, from which it builds earlier releases." >&2; exit 69; }
@@ -13,7 +13,7 @@ mkdir -p "$home"
 sources=$(export GIT_INDEX_FILE=$home/index && git read-tree HEAD && git add -A && git write-tree)
 case ${scope[0]}:$# in
     all:0) ;;
-    commit:0) scope+=("$(git rev-list --count HEAD)") ;;
+    commit:0) scope+=("$(git rev-list --count HEAD)") recompiles=false ;; # .ci/run has just compiled
     changed:[01])
         base=${1:-$(git merge-base HEAD '@{upstream}' 2>/dev/null || echo HEAD)}
         git diff -z --name-only --no-renames "$base" "$sources" -- >"$home/changed"
@@ -33,7 +33,7 @@ if [ "$(cat "$home/built" 2>/dev/null)" != "$sources" ] ||
     [ -n "$(find ./*/target/{classes,test-classes,lib} -newer "$home/built" -print -quit)" ]; then
     began=$SECONDS
     rm -f "$home/built"
-    mvn -q -B -Pfull -DskipTests -Dspotless.check.skip verify \
+    mvn -q -B -Pfull -DskipTests -Dspotless.check.skip -Dmaven.compiler.useIncrementalCompilation=$recompiles verify \
         dependency:build-classpath -Dmdep.outputFile=target/test.classpath
     mvn -q -B -Pfull help:effective-pom -Doutput="$home/poms.xml"
     tools/mutants.sh --prepare

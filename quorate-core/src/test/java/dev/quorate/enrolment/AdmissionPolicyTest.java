@@ -76,7 +76,8 @@ class AdmissionPolicyTest {
 
     @Test
     void theFirstFounderFoundsOnlyAfterTwoRoundsWithTheSameKeys() {
-        Formation first = new Formation(inquiry(1, "host1:1", Map.of()), 0);
+        Formation first =
+                new Formation(inquiry(1, "host1:1", Map.of()), -Formation.OBJECTION_NANOS);
         first.keySaved();
         for (int round = 1; round <= 3; round++) {
             assertThat(first.step(0)).isEqualTo(new Formation.Inquire(round, FOUNDERS));

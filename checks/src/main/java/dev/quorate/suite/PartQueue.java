@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Each CPU gets one worker, which prefers the parts that wait for real nodes. One more worker
 /// takes only parts that compute, and so uses the time in which those wait.
 final class PartQueue {
-    private static final Duration HANG = Duration.ofMinutes(30);
+    private static final Duration HANG = Duration.ofHours(1);
     private static final Pattern RECORD = Pattern.compile("(\\S+) (-?\\d+) (\\d+) (\\d+)\n");
 
     private final Path home;

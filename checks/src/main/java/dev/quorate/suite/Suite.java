@@ -47,8 +47,8 @@ public final class Suite {
                                     throw new IllegalArgumentException(
                                             "unknown scope " + arguments[2]);
                         });
-        suite.addCommand("lints", "./build", "check", "-T1");
         suite.addTests();
+        suite.addCommand("lints", "./build", "check", "-T1");
         suite.addMutants();
         PartQueue queue = new PartQueue(HOME, sources, IO::println);
         Map<String, PartResult> results =

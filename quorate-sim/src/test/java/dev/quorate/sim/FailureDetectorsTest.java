@@ -7,11 +7,13 @@ import dev.quorate.swim.Incarnation;
 import dev.quorate.swim.Liveness;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Failure detectors and consensus on the same network; their members come from group 0.
+@Tag("full")
 class FailureDetectorsTest {
     private static final NodeId N2 = new NodeId(2);
 

@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The search for the smallest failing run, with artificial failures in real runs.
+@Tag("full")
 class ShrinkerTest {
     private final List<String> progress = new ArrayList<>();
 

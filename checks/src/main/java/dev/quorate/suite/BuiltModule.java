@@ -1,5 +1,6 @@
 package dev.quorate.suite;
 
+import dev.quorate.suite.SuitePart.Load;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -155,7 +156,13 @@ final class BuiltModule {
         TaggedClass.SLOW.forEach(tag -> command.add(tagOption + tag));
         classes.forEach(type -> command.add("--select-class=" + type.name()));
         boolean onlyComputes = options.contains(text(pom, "properties", "simulation.args"));
-        return new SuitePart(name + "." + label, directory, command, onlyComputes, true);
+        Load inOneJvm = onlyComputes ? Load.COMPUTES : Load.WAITS;
+        return new SuitePart(
+                name + "." + label,
+                directory,
+                command,
+                isPackaged ? Load.PROCESSES : inOneJvm,
+                true);
     }
 
     /// The module's test class path, and JUnit's console from that of this process.

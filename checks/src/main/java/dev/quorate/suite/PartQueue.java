@@ -1,12 +1,12 @@
 package dev.quorate.suite;
 
+import dev.quorate.suite.SuitePart.Load;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// Runs parts side by side, whether or not others fail, and records each one that passes, so that
 /// an interrupted run can be resumed.
 ///
-/// Each CPU gets one worker, which prefers the parts that wait for real nodes. One more worker
-/// takes only parts that compute, and so uses the time in which those wait.
+/// For every two CPUs there is one worker for each [Load], so that computing fills the time in
+/// which other parts wait. A worker without parts helps the others, but starts no further cluster
+/// of processes.
 final class PartQueue {
     private static final Duration HANG = Duration.ofHours(1);
     private static final Pattern RECORD = Pattern.compile("(\\S+) (-?\\d+) (\\d+) (\\d+)\n");
@@ -51,6 +52,7 @@ final class PartQueue {
     /// @return the results of all parts, by name
     Map<String, PartResult> run(List<SuitePart> parts, Predicate<String> isAccepted, int cpus)
             throws IOException, InterruptedException, ExecutionException {
+        Queue<SuitePart> processes = new ConcurrentLinkedQueue<>();
         Queue<SuitePart> waiting = new ConcurrentLinkedQueue<>();
         Queue<SuitePart> computing = new ConcurrentLinkedQueue<>();
         for (SuitePart part : parts) {
@@ -58,16 +60,22 @@ final class PartQueue {
             if (earlier != null && isAccepted.test(earlier.sources())) {
                 results.put(part.name(), earlier);
             } else {
-                (part.onlyComputes() ? computing : waiting).add(part);
+                switch (part.load()) {
+                    case PROCESSES -> processes.add(part);
+                    case WAITS -> waiting.add(part);
+                    case COMPUTES -> computing.add(part);
+                }
             }
         }
         out.accept(
                 "%d parts, of which %d have passed before. Logs are in %s"
                         .formatted(parts.size(), results.size(), home));
-        List<Callable<Boolean>> workers =
-                new ArrayList<>(
-                        Collections.nCopies(cpus, () -> drain(List.of(waiting, computing))));
-        workers.add(() -> drain(List.of(computing)));
+        List<Callable<Boolean>> workers = new ArrayList<>();
+        for (int pair = 0; pair < Math.max(1, cpus / 2); pair++) {
+            workers.add(() -> drain(List.of(processes, waiting, computing)));
+            workers.add(() -> drain(List.of(waiting, computing)));
+            workers.add(() -> drain(List.of(computing, waiting)));
+        }
         try (ExecutorService pool = Executors.newCachedThreadPool()) {
             for (Future<Boolean> worker : pool.invokeAll(workers)) {
                 worker.get();

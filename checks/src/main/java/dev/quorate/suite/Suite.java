@@ -1,5 +1,6 @@
 package dev.quorate.suite;
 
+import dev.quorate.suite.SuitePart.Load;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -127,7 +128,13 @@ public final class Suite {
     }
 
     private void addCommand(String name, String... command) {
-        parts.add(new SuitePart(name, Path.of("").toAbsolutePath(), List.of(command), true, false));
+        parts.add(
+                new SuitePart(
+                        name,
+                        Path.of("").toAbsolutePath(),
+                        List.of(command),
+                        Load.COMPUTES,
+                        false));
     }
 
     private void summarize(Map<String, PartResult> results, PartQueue queue, String sources)

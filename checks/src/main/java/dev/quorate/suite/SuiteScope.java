@@ -37,7 +37,7 @@ sealed interface SuiteScope {
     ///
     /// @param number the length of the commit's history
     record Commit(int number) implements SuiteScope {
-        static final int TEST_SLICES = 10;
+        static final int TEST_SLICES = 20;
         static final int MUTANT_SLICES = 25;
 
         @Override

@@ -2,6 +2,7 @@ package dev.quorate.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.suite.SuitePart.Load;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ class PartQueueTest {
 
     @Test
     void testsPassOnlyIfSomeRanAndNoneWasSkipped() {
-        SuitePart tests = new SuitePart("tests", directory, List.of(), false, true);
+        SuitePart tests = new SuitePart("tests", directory, List.of(), Load.WAITS, true);
         String one = "<testcase name='a'>\n";
         assertThat(PartResult.of(tests, "", 0, true, one).hasPassed()).isTrue();
         assertThat(PartResult.of(tests, "", 0, false, one).hasPassed()).isFalse();
@@ -63,7 +64,7 @@ class PartQueueTest {
                         Program.class.getName(),
                         name,
                         Integer.toString(exitCode)),
-                false,
+                Load.PROCESSES,
                 false);
     }
 }

@@ -31,6 +31,9 @@ final class SimQueryPorts implements QueryPorts.Peers, SpillFiles, WorkBudget.Ti
     final QueryHost host;
     final Map<Long, ViewBorrower> borrowers = new HashMap<>();
 
+    /// Number of tasks that the query threads have got.
+    int tasks;
+
     /// How often work is slow to start, and how often it stops at a check of its budget.
     double stallChance;
 
@@ -74,6 +77,7 @@ final class SimQueryPorts implements QueryPorts.Peers, SpillFiles, WorkBudget.Ti
     }
 
     private void onThread(Runnable task) {
+        tasks++;
         Prng random = cluster.random();
         long delayNanos =
                 random.nextLong(random.chance(stallChance) ? 300 * MILLISECOND : MILLISECOND / 10);

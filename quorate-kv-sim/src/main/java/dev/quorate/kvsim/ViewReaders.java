@@ -102,6 +102,12 @@ final class ViewReaders extends ExpiringPairs {
         new ClusterRest(this).await();
     }
 
+    private int queryTasks() {
+        return nodes().stream()
+                .mapToInt(node -> Objects.requireNonNull(queriesOf(node)).tasks)
+                .sum();
+    }
+
     private void stall(double chance) {
         nodes().forEach(node -> Objects.requireNonNull(queriesOf(node)).stallChance = chance);
     }
@@ -110,6 +116,7 @@ final class ViewReaders extends ExpiringPairs {
     private void measure(
             PlainClient reader, PlainClient writer, List<String> keys, long commitNanos) {
         lockEntries.clear();
+        int tasksBefore = queryTasks();
         slowestWriteNanos = 0;
         reader.send();
         write(writer, new int[] {0}, reader);
@@ -127,6 +134,10 @@ final class ViewReaders extends ExpiringPairs {
             throw cluster.unsafe(
                     "a read of %d groups has taken the locks %s"
                             .formatted(groups, lockEntries.size()));
+        }
+        // a transaction in place of the views may read without locks
+        if (queryTasks() - tasksBefore < groups) {
+            throw cluster.unsafe("a read of " + groups + " groups has not read all their views");
         }
         // the write's own commit is no wait
         if (slowestWriteNanos > 3 * commitNanos) {

@@ -84,8 +84,10 @@
     <jvm.native>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.native>
     <!-- without the second compiler, whose work pays only in tests that compute for minutes -->
     <surefire.args>-Xmx1g -XX:TieredStopAtLevel=1</surefire.args>
-    <!-- for modules whose tests only compute; they do so for minutes only in the second tier -->
+    <!-- for modules whose tests only compute -->
     <simulation.args>-Xms1g -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</simulation.args>
+    <!-- added for the fresh seeds, which compute for minutes in the second tier -->
+    <scenarios.args/>
     <!-- a class to document in a jar without API, because public repositories want Javadoc of each -->
     <javadoc.substitute>none</javadoc.substitute>
     <!-- the archives and packages of quorate-app; the profiles `full` and `release` make them -->
@@ -349,7 +351,7 @@
       <properties>
         <tests.tags>full | sized</tests.tags>
         <archives.phase>package</archives.phase>
-        <simulation.args>-Xms1g -Xmx1g -XX:+UseSerialGC</simulation.args>
+        <scenarios.args>-XX:TieredStopAtLevel=4 -XX:ReservedCodeCacheSize=240m</scenarios.args>
         <service.seeds>20</service.seeds>
         <sim.freshSeeds>15</sim.freshSeeds>
       </properties>

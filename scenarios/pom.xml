@@ -14,7 +14,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <surefire.args>${simulation.args}</surefire.args>
+    <surefire.args>${simulation.args} ${scenarios.args}</surefire.args>
   </properties>
 
   <dependencies>

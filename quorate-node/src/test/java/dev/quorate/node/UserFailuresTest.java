@@ -52,6 +52,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -448,6 +449,7 @@ class UserFailuresTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void theOtherServicesContinue(Fault fault) throws IOException {
         Armed atStart = new Armed("storedBytes", fault);
         ARMED.set(atStart);

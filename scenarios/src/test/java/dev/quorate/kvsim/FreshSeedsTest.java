@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestFactory;
 ///
 /// System properties: `sim.freshSeeds` (the least number of seeds of each scenario) and `sim.base`
 /// (the first one).
-@Tag("sized")
+@Tag("full")
 @Tag("always")
 class FreshSeedsTest {
     private static final long SEEDS = Long.getLong("sim.freshSeeds", 1);
@@ -148,7 +148,7 @@ class FreshSeedsTest {
                                 DynamicTest.dynamicTest(
                                         "%s from 0x%x".formatted(label, BASE),
                                         () -> runFreshSeeds(label))),
-                // the single seeds of the first tier reach too little
+                // single seeds reach too little
                 COVERAGE.stream()
                         .filter(_ -> SEEDS > 1)
                         .map(one -> DynamicTest.dynamicTest(one.toString(), () -> require(one))));

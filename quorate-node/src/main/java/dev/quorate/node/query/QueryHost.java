@@ -136,6 +136,8 @@ public final class QueryHost {
         }
         RunningQuery query = new RunningQuery(this, nextId(), name, options, deadlineNanos);
         running.put(query.id(), query);
+        // only now, because it ends a query that is late already
+        query.watchDeadline();
         count(Event.QUERY, name.equals(BuiltInQueries.HEALTH) ? 0 : 1);
         return query;
     }

@@ -68,7 +68,6 @@ public final class RunningQuery implements AutoCloseable {
                         host.ports.timer(),
                         request(new QueryRequest.Fetch(0, 0, 0)),
                         sinceNanos);
-        watchDeadline();
     }
 
     long id() {
@@ -76,7 +75,7 @@ public final class RunningQuery implements AutoCloseable {
     }
 
     /// Ends a query that is late, also if its caller has forgotten to close it.
-    private void watchDeadline() {
+    void watchDeadline() {
         long leftNanos = deadlineNanos + GRACE.toNanos() - host.scheduler().nanos();
         if (leftNanos <= 0) {
             cancel(

@@ -30,6 +30,9 @@ public final class EntityLimits {
     /// Most digits of a number in a message or query, and its largest scale in either direction.
     public static final int NUMBER_DIGITS = 1_000;
 
+    /// Most keys with the same hash code in one set or map of a client's message.
+    public static final int EQUAL_HASH_CODES = 1_000;
+
     private EntityLimits() {}
 
     /// Refuses something that is too large.

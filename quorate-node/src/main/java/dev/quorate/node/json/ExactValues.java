@@ -14,19 +14,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.std.CollectionDeserializer;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.deser.std.JsonNodeDeserializer;
+import com.fasterxml.jackson.databind.deser.std.MapDeserializer;
 import com.fasterxml.jackson.databind.deser.std.StdScalarDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleDeserializers;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.type.ArrayType;
+import com.fasterxml.jackson.databind.type.CollectionType;
+import com.fasterxml.jackson.databind.type.MapType;
 import com.fasterxml.jackson.databind.type.ReferenceType;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 
 /// Makes Jackson's own deserializers refuse what they would change: see [InputScalars]. It is for
 /// requests only; stored values and log entries must be read as they always were.
@@ -78,6 +84,30 @@ public final class ExactValues extends BeanDeserializerModifier {
         return type.getContentType().isPrimitive() && isBuiltIn(reader)
                 ? new ScalarReader(reader, type.getRawClass())
                 : reader;
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyCollectionDeserializer(
+            DeserializationConfig config,
+            CollectionType type,
+            BeanDescription bean,
+            JsonDeserializer<?> reader) {
+        return reader instanceof CollectionDeserializer && type.isTypeOrSubTypeOf(HashSet.class)
+                ? new CollisionLimit(reader)
+                : reader;
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyMapDeserializer(
+            DeserializationConfig config,
+            MapType type,
+            BeanDescription bean,
+            JsonDeserializer<?> reader) {
+        // a hash table sorts strings that collide
+        boolean isSorted =
+                type.getKeyType().isTypeOrSuperTypeOf(String.class)
+                        || type.isTypeOrSubTypeOf(SortedMap.class);
+        return reader instanceof MapDeserializer && !isSorted ? new CollisionLimit(reader) : reader;
     }
 
     @Override

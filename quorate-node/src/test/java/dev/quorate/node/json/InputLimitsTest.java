@@ -21,8 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InputLimitsTest {
     sealed interface Input {}
 
+    record Point(int x, int y) {}
+
     record Price(BigDecimal amount) implements Input {}
 
     record Quoted(@JsonFormat(shape = JsonFormat.Shape.STRING) BigDecimal amount)
@@ -39,7 +44,7 @@ class InputLimitsTest {
 
     record Keyed(Map<BigDecimal, String> plain, Map<Price, String> composite) implements Input {}
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // compared only without arrays
     record Mixed(
             byte tiny,
             long count,
@@ -61,6 +66,8 @@ class InputLimitsTest {
             float[] vector,
             List<Byte> list,
             Map<Byte, String> byByte,
+            Set<Point> points,
+            Map<List<Integer>, Set<Point>> byPair,
             Input inner)
             implements Input {}
 
@@ -201,6 +208,33 @@ class InputLimitsTest {
             }
             assertThat(((Mixed) codec.strict().decode(json("{'type':'Mixed','tiny':200}"))).tiny())
                     .isEqualTo((byte) -56);
+        }
+    }
+
+    /// With a step of -31, all keys have the same hash code.
+    private static String keys(String field, int count, int step) {
+        boolean isSet = field.equals("points");
+        return IntStream.range(0, count)
+                .mapToObj(i ->
+                        isSet
+                                ? "{'x':" + i + ",'y':" + i * step + "}"
+                                : "'[" + i + "," + i * step + "]':[]")
+                .collect(
+                        Collectors.joining(
+                                ",", "'" + field + (isSet ? "':[" : "':{"), isSet ? "]" : "}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"points", "byPair"})
+    void manyKeysWithOneHashCodeAreRefused(String field) {
+        for (Codec<Input> codec : CODECS) {
+            for (String cheap : List.of(keys(field, 1_000, -31), keys(field, 3_000, 1))) {
+                assertThat(decode(codec, cheap))
+                        .isEqualTo(codec.decode(json("{'type':'Mixed'," + cheap + "}")));
+            }
+            assertThatThrownBy(() -> decode(codec, keys(field, 1_001, -31)))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("the same hash code");
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.quorate.suite;
 
-import dev.quorate.suite.SuitePart.Load;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// Runs parts side by side, whether or not others fail, and records each one that passes, so that
 /// an interrupted run can be resumed.
 ///
-/// For every two CPUs there is one worker for each [Load], so that computing fills the time in
-/// which other parts wait. A worker without parts helps the others, but starts no further cluster
-/// of processes.
+/// For every two CPUs there is one worker for each [SuitePart.Load], so that computing fills the
+/// time in which other parts wait. A worker without parts helps the others, but starts no further
+/// cluster of processes.
 final class PartQueue {
     private static final Duration HANG = Duration.ofHours(1);
     private static final Pattern RECORD = Pattern.compile("(\\S+) (-?\\d+) (\\d+) (\\d+)\n");

@@ -36,6 +36,7 @@ final class CoordinationRun implements RegisterApplication {
 
     private final World world;
     private final Prng random;
+    private final boolean isHarsh;
     private final Variant.Shape shape;
     private final Simulation simulation;
     private final CoordinationCheck check;
@@ -45,6 +46,7 @@ final class CoordinationRun implements RegisterApplication {
 
     CoordinationRun(String label, Scenario.Draw draw) {
         random = draw.random;
+        isHarsh = draw.variant.isHarsh();
         SimConfig config =
                 SimConfig.ordinary(random.pick(List.of(3, 3, 3, 5)), 1)
                         .withReplicas(3)
@@ -95,7 +97,13 @@ final class CoordinationRun implements RegisterApplication {
         List<NodeId> outdated =
                 new ArrayList<>(world.firstBuild < ClusterVersion.LATEST ? nodes : List.of());
         for (int round = 0; round < ROUNDS; round++) {
-            simulation.storm(shape.faults(), shape.storm().dividedBy(ROUNDS)).heal();
+            // no operator repairs a node that has lost its data, and an upgrade would wait for it
+            boolean isUpgrading = isHarsh && world.clusterVersion < ClusterVersion.LATEST;
+            simulation
+                    .storm(
+                            isUpgrading ? shape.faults().withLossesMax(0) : shape.faults(),
+                            shape.storm().dividedBy(ROUNDS))
+                    .heal();
             while (!outdated.isEmpty() && (round > 0 || random.nextBoolean())) {
                 NodeId next = outdated.removeLast();
                 simulation.crash(next).node(next).storage.build = ClusterVersion.LATEST;

@@ -3,14 +3,17 @@ import dev.quorate.sim.Scenario;
 import dev.quorate.sim.world.Variant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.instrument.UnmodifiableClassException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.platform.engine.CancellationToken;
 import org.junit.platform.engine.Filter;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestExecutionResult;
@@ -28,6 +31,12 @@ import org.junit.platform.launcher.core.LauncherFactory;
 final class Attack {
     static final String SEARCH = "search";
     static final String CONFIRM = "confirm";
+    static final String REPLAY = "replay";
+
+    /// Files that [#REPLAY] leaves in a mutant's directory; the second has the time in nanoseconds.
+    static final String TRIED = "tried";
+
+    static final String KILLED = "killed";
 
     private static final Path TESTS = Path.of("src/test/java/dev/quorate");
 
@@ -44,6 +53,7 @@ final class Attack {
     private record Running(String check, long sinceNanos) {}
 
     private final Path result;
+    private Consumer<String> onFailure = this::end;
     private volatile Running running = new Running("", System.nanoTime());
 
     private Attack(Path result) {
@@ -53,7 +63,7 @@ final class Attack {
     public static void main(String[] arguments) throws InterruptedException {
         Attack attack = new Attack(Path.of(arguments[0]));
         Thread checks = Thread.ofPlatform().stackSize(8 << 20).start(() -> attack.run(arguments));
-        long limitNanos = HANG.toNanos() / (arguments[1].equals(CONFIRM) ? 2 : 1);
+        long limitNanos = HANG.toNanos() / (arguments[1].equals(SEARCH) ? 1 : 2);
         while (!checks.join(Duration.ofSeconds(1))) {
             Running now = attack.running;
             if (System.nanoTime() - now.sinceNanos() > limitNanos) {
@@ -68,11 +78,11 @@ final class Attack {
         try {
             if (arguments[1].equals(CONFIRM)) {
                 Stream.of(arguments).skip(2).forEach(this::check);
+            } else if (arguments[1].equals(REPLAY)) {
+                replay(List.of(arguments).subList(2, arguments.length));
             } else {
                 String scenario = arguments[4];
-                if (scenario.isEmpty() || arguments[2].startsWith("sim " + scenario + " ")) {
-                    check(arguments[2]);
-                }
+                check(arguments[2]);
                 search(
                         Path.of(arguments[3]),
                         scenario,
@@ -83,6 +93,36 @@ final class Attack {
         } catch (OutOfMemoryError notReportedByJunit) {
             end(running.check());
         }
+    }
+
+    /// Runs known killers, first with their mutant and then without it, and marks the mutant's
+    /// directory. Ends if one fails without it, since the mutant may have damaged this JVM.
+    ///
+    /// @param pairs the directory of a mutant, and its killer
+    private void replay(List<String> pairs) {
+        try {
+            for (int at = 0; at < pairs.size(); at += 2) {
+                Path home = Path.of(pairs.get(at));
+                String killer = pairs.get(at + 1);
+                long began = System.nanoTime();
+                Files.createFile(home.resolve(TRIED));
+                if (Redefinition.failsWith(home.resolve("classes"), () -> fails(killer))) {
+                    check(killer);
+                    Files.writeString(
+                            home.resolve(KILLED), String.valueOf(System.nanoTime() - began));
+                }
+            }
+        } catch (IOException | ClassNotFoundException | UnmodifiableClassException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private boolean fails(String check) {
+        List<String> failed = new ArrayList<>();
+        onFailure = failed::add;
+        check(check);
+        onFailure = this::end;
+        return !failed.isEmpty();
     }
 
     private synchronized void end(String failedCheck) {
@@ -175,33 +215,46 @@ final class Attack {
     }
 
     private void test(String type, Filter<?> filter) {
+        CancellationToken rest = CancellationToken.create();
         LauncherFactory.create()
                 .execute(
                         LauncherDiscoveryRequestBuilder.request()
                                 .selectors(DiscoverySelectors.selectClass("dev.quorate." + type))
                                 .filters(filter)
-                                .build(),
-                        new TestExecutionListener() {
-                            @Override
-                            public void executionStarted(TestIdentifier test) {
-                                running = new Running(name(test), System.nanoTime());
-                            }
+                                .forExecution()
+                                .cancellationToken(rest)
+                                .listeners(
+                                        new TestExecutionListener() {
+                                            @Override
+                                            public void executionStarted(TestIdentifier test) {
+                                                running =
+                                                        new Running(name(test), System.nanoTime());
+                                            }
 
-                            @Override
-                            public void executionFinished(
-                                    TestIdentifier test, TestExecutionResult outcome) {
-                                if (outcome.getStatus() == TestExecutionResult.Status.FAILED) {
-                                    outcome.getThrowable().ifPresent(Throwable::printStackTrace);
-                                    end(name(test));
-                                }
-                            }
+                                            @Override
+                                            public void executionFinished(
+                                                    TestIdentifier test,
+                                                    TestExecutionResult outcome) {
+                                                if (outcome.getStatus()
+                                                        == TestExecutionResult.Status.FAILED) {
+                                                    outcome.getThrowable()
+                                                            .ifPresent(Throwable::printStackTrace);
+                                                    onFailure.accept(name(test));
+                                                    rest.cancel();
+                                                }
+                                            }
 
-                            private String name(TestIdentifier test) {
-                                return test.getSource().orElse(null) instanceof MethodSource method
-                                        ? "test " + type + " " + method.getMethodName()
-                                        : "test " + type;
-                            }
-                        });
+                                            private String name(TestIdentifier test) {
+                                                return test.getSource().orElse(null)
+                                                                instanceof MethodSource method
+                                                        ? "test "
+                                                                + type
+                                                                + " "
+                                                                + method.getMethodName()
+                                                        : "test " + type;
+                                            }
+                                        })
+                                .build());
     }
 
     private void simulate(List<String> scenarios, long firstSeed, int seeds) {
@@ -227,7 +280,7 @@ final class Attack {
             run.accept(seed);
         } catch (RuntimeException | Error violation) {
             violation.printStackTrace();
-            end(running.check());
+            onFailure.accept(running.check());
         }
     }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.StandardLocation;
@@ -101,14 +102,23 @@ final class Mutants {
         if (options.fitOnly()) {
             return 0;
         }
+        failuresOf(
+                all.stream()
+                        .filter(one -> !killerOf(one).isEmpty())
+                        .collect(Collectors.groupingBy(Mutant::module))
+                        .values()
+                        .stream()
+                        .<Callable<Boolean>>map(mutants -> () -> replay(mutants))
+                        .toList());
+        List<Mutant> rest = all.stream().filter(one -> !has(one, Attack.KILLED)).toList();
         int survivors =
-                failuresOf(all.stream().<Callable<Boolean>>map(one -> () -> kill(one)).toList());
+                failuresOf(rest.stream().<Callable<Boolean>>map(one -> () -> kill(one)).toList());
         int unconfirmed =
                 failuresOf(
-                        all.stream()
+                        rest.stream()
                                 .map(Mutant::module)
                                 .distinct()
-                                .<Callable<Boolean>>map(module -> () -> confirm(module, all))
+                                .<Callable<Boolean>>map(module -> () -> confirm(module, rest))
                                 .toList());
         System.out.printf("%d mutants killed, %d survived%n", all.size() - survivors, survivors);
         return survivors + unconfirmed == 0 && !all.isEmpty() ? 0 : 1;
@@ -156,6 +166,43 @@ final class Mutants {
         return failures;
     }
 
+    /// The recorded killer, unless the mutant demands another scenario; empty for none.
+    private String killerOf(Mutant mutant) {
+        String killer = killers.getOrDefault(mutant.name(), "");
+        return mutant.scenario().isEmpty() || killer.startsWith("sim " + mutant.scenario() + " ")
+                ? killer
+                : "";
+    }
+
+    private static boolean has(Mutant mutant, String mark) {
+        return Files.exists(WORK.resolve(mutant.name(), mark));
+    }
+
+    /// Tries the recorded killers of a module's mutants in a shared JVM. The mutants that are left
+    /// get a JVM of their own.
+    private boolean replay(List<Mutant> mutants) throws Exception {
+        for (Mutant next : mutants) {
+            if (!has(next, Attack.TRIED)) {
+                List<String> arguments = new ArrayList<>(List.of(Attack.REPLAY));
+                mutants.stream()
+                        .filter(one -> !has(one, Attack.TRIED))
+                        .forEach(one ->
+                                arguments.addAll(
+                                        List.of(
+                                                WORK.resolve(one.name()).toString(),
+                                                killerOf(one))));
+                attack("shared-from-" + next.name(), next.module(), arguments);
+            }
+            if (has(next, Attack.KILLED)) {
+                print(
+                        next,
+                        Long.parseLong(Files.readString(WORK.resolve(next.name(), Attack.KILLED))),
+                        killerOf(next));
+            }
+        }
+        return true;
+    }
+
     private boolean kill(Mutant mutant) throws Exception {
         long began = System.nanoTime();
         String killer =
@@ -164,18 +211,22 @@ final class Mutants {
                         mutant.module(),
                         List.of(
                                 Attack.SEARCH,
-                                killers.getOrDefault(mutant.name(), ""),
+                                killerOf(mutant),
                                 mutant.file().toString(),
                                 mutant.scenario(),
                                 String.valueOf(options.firstSeed()),
                                 String.valueOf(options.rounds())));
+        print(mutant, System.nanoTime() - began, killer);
+        remember(mutant, killer);
+        return !killer.isEmpty();
+    }
+
+    private static void print(Mutant mutant, long nanos, String killer) {
         System.out.printf(
                 "%-45s %5.1f s %s%n",
                 mutant.name(),
-                (System.nanoTime() - began) / 1e9,
+                nanos / 1e9,
                 killer.isEmpty() ? "SURVIVED: " + mutant.description() : "killed by " + killer);
-        remember(mutant, killer);
-        return !killer.isEmpty();
     }
 
     private synchronized void remember(Mutant mutant, String killer) throws IOException {
@@ -231,12 +282,16 @@ final class Mutants {
                                 "-Xmx1g",
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",
+                                "-XX:ReservedCodeCacheSize=128m",
                                 "-Djava.io.tmpdir=" + Files.createDirectories(home.resolve("tmp")),
                                 "-Djava.library.path=../quorate-app/target/native",
                                 "-cp",
                                 classPath.toString(),
                                 "Attack",
                                 home.resolve("result").toString()));
+        if (arguments.getFirst().equals(Attack.REPLAY)) {
+            command.add(1, "-javaagent:" + WORK.resolveSibling("agent.jar"));
+        }
         command.addAll(arguments);
         Path output = home.resolve("output");
         ProcessBuilder process =

@@ -9,6 +9,9 @@ for module in quorate-app quorate-query; do
 done
 if [ "$*" = --prepare ]; then
     rm -rf target/mutants
+    mkdir -p target/mutants
+    printf 'Premain-Class: Redefinition\nCan-Redefine-Classes: true\n' >target/mutants/agent.txt
+    "$JAVA_HOME/bin/jar" --create --file target/mutants/agent.jar --manifest target/mutants/agent.txt
     exec "$JAVA_HOME/bin/javac" -Xlint:all -Werror -cp "$classpath" -d target/mutants/tool tools/*.java
 fi
 exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "target/mutants/tool:$classpath" Mutants "$@"

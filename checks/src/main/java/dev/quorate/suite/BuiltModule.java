@@ -157,11 +157,14 @@ final class BuiltModule {
         classes.forEach(type -> command.add("--select-class=" + type.name()));
         boolean onlyComputes = options.contains(text(pom, "properties", "simulation.args"));
         Load inOneJvm = onlyComputes ? Load.COMPUTES : Load.WAITS;
+        Load besideOthers = isPackaged ? Load.PROCESSES : inOneJvm;
         return new SuitePart(
                 name + "." + label,
                 directory,
                 command,
-                isPackaged ? Load.PROCESSES : inOneJvm,
+                classes.stream().allMatch(type -> type.tags().contains("alone"))
+                        ? Load.ALONE
+                        : besideOthers,
                 true);
     }
 

@@ -51,6 +51,7 @@ final class PartQueue {
     /// @return the results of all parts, by name
     Map<String, PartResult> run(List<SuitePart> parts, Predicate<String> isAccepted, int cpus)
             throws IOException, InterruptedException, ExecutionException {
+        Queue<SuitePart> alone = new ConcurrentLinkedQueue<>();
         Queue<SuitePart> processes = new ConcurrentLinkedQueue<>();
         Queue<SuitePart> waiting = new ConcurrentLinkedQueue<>();
         Queue<SuitePart> computing = new ConcurrentLinkedQueue<>();
@@ -60,6 +61,7 @@ final class PartQueue {
                 results.put(part.name(), earlier);
             } else {
                 switch (part.load()) {
+                    case ALONE -> alone.add(part);
                     case PROCESSES -> processes.add(part);
                     case WAITS -> waiting.add(part);
                     case COMPUTES -> computing.add(part);
@@ -80,6 +82,7 @@ final class PartQueue {
                 worker.get();
             }
         }
+        drain(List.of(alone));
         return results;
     }
 

@@ -10,6 +10,8 @@ import java.util.List;
 record SuitePart(String name, Path directory, List<String> command, Load load, boolean hasTests) {
     /// How a part uses the machine.
     enum Load {
+        /// It needs all CPUs to meet a deadline of the product, and runs after all other parts.
+        ALONE,
         /// It starts clusters of processes, whose deadlines expire if they get too little CPU time.
         PROCESSES,
         /// It runs nodes in one JVM, and often waits for their timers.

@@ -37,6 +37,13 @@ class PartQueueTest {
     }
 
     @Test
+    void aPartThatNeedsAllCpusRunsAfterTheOthers() throws Exception {
+        SuitePart alone = new SuitePart("a", directory, part("a", 0).command(), Load.ALONE, false);
+
+        assertThat(ran(List.of(alone, part("b", 0)), "one")).isEqualTo("ba");
+    }
+
+    @Test
     void testsPassOnlyIfSomeRanAndNoneWasSkipped() {
         SuitePart tests = new SuitePart("tests", directory, List.of(), Load.WAITS, true);
         String one = "<testcase name='a'>\n";

@@ -14,6 +14,7 @@ import redis.clients.jedis.HostAndPort;
 /// BullMQ adds, cleans, drains and obliterates 10,000 jobs on three nodes.
 @Execution(ExecutionMode.SAME_THREAD)
 @Tag("full")
+@Tag("alone")
 class BullMqBulkIT {
     @ParameterizedTest
     @ValueSource(strings = {"bull", "{bull}"})

@@ -43,7 +43,11 @@ class DebianPackageIT {
         try (DirectoryStream<Path> found =
                 Files.newDirectoryStream(
                         Path.of("target"),
-                        "quorate_" + BuildVersion.current() + "_" + architecture + ".deb")) {
+                        "quorate_"
+                                + BuildVersion.current().replace('-', '~')
+                                + "_"
+                                + architecture
+                                + ".deb")) {
             found.forEach(packages::add);
         }
         assumeTrue(!packages.isEmpty(), "packages need -Pfull, without -Dfast");

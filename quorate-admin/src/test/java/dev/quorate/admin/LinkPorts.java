@@ -4,12 +4,16 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Ports for the links of test nodes, which listen on UDP and TCP. They are below those that the
 /// kernel gives to outgoing connections, and those of the other modules' tests.
 public final class LinkPorts {
-    private static final AtomicInteger NEXT = new AtomicInteger(9_200);
+    /// Random, because test classes may run in processes side by side.
+    private static final AtomicInteger NEXT =
+            new AtomicInteger(9_200 + ThreadLocalRandom.current().nextInt(500));
+
     private static final int END = 10_000;
 
     private LinkPorts() {}

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import redis.clients.jedis.JedisCluster;
 
 /// A cluster of node processes, usually three, which tests start, kill and configure individually.
@@ -122,7 +123,9 @@ final class Fleet implements AutoCloseable {
         for (int i = 1; i <= nodes.size(); i++) {
             launch(i);
         }
-        nodes.forEach(Clusters::awaitReady);
+        for (int i = 1; i <= nodes.size(); i++) {
+            awaitReady(i);
+        }
     }
 
     /// Starts a node and does not wait for it.
@@ -141,7 +144,14 @@ final class Fleet implements AutoCloseable {
     }
 
     void awaitReady(int i) {
-        Clusters.awaitReady(node(i));
+        try {
+            Clusters.awaitReady(node(i));
+        } catch (ConditionTimeoutException late) {
+            throw new AssertionError(
+                    "node %d %s:%n%s"
+                            .formatted(i, isAlive(i) ? "is not ready" : "has ended", lastOutput(i)),
+                    late);
+        }
     }
 
     /// `kill -9`.

@@ -53,10 +53,10 @@ public final class TableNodes implements AutoCloseable {
         nodes.forEach(node -> assertThat(node.awaitReady(LIMIT)).isTrue());
     }
 
-    /// Free for UDP and TCP, and below the ports that the system gives out.
+    /// Free for UDP and TCP, and below the ports of the system and of the other modules' tests.
     public static int freePort() {
         while (true) {
-            int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);
+            int port = ThreadLocalRandom.current().nextInt(2_000, 6_000);
             try (var _ = new DatagramSocket(port, InetAddress.getLoopbackAddress());
                     var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return port;

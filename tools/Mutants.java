@@ -191,7 +191,12 @@ final class Mutants {
                                         List.of(
                                                 WORK.resolve(one.name()).toString(),
                                                 killerOf(one))));
-                attack("shared-from-" + next.name(), next.module(), arguments);
+                try {
+                    attack("shared-from-" + next.name(), next.module(), arguments);
+                } catch (IllegalStateException crashed) {
+                    // HotSpot sometimes crashes after a swap, which says nothing about the mutant
+                    System.out.println(crashed.getMessage());
+                }
             }
             if (has(next, Attack.KILLED)) {
                 print(
@@ -283,6 +288,7 @@ final class Mutants {
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",
                                 "-XX:ReservedCodeCacheSize=128m",
+                                "-XX:ErrorFile=" + home.resolve("crash.log"),
                                 "-Djava.io.tmpdir=" + Files.createDirectories(home.resolve("tmp")),
                                 "-Djava.library.path=../quorate-app/target/native",
                                 "-cp",

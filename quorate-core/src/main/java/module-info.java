@@ -29,6 +29,7 @@ module dev.quorate.core {
             dev.quorate.node,
             dev.quorate.sim;
     exports dev.quorate.enrolment to
+            com.fasterxml.jackson.databind,
             dev.quorate.node,
             dev.quorate.sim,
             dev.quorate.transport;

@@ -1,5 +1,6 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.core.NodeEffect;
 import dev.quorate.gather.QueryLimits;
 import dev.quorate.kv.route.KeyCount;
 import dev.quorate.kv.state.DataRequests;
@@ -34,6 +35,9 @@ final class SimStore extends SimProgram {
 
     /// Whether the run has no faults.
     boolean isCalm;
+
+    /// Null where an old cluster version or a recovery may take other steps.
+    @Nullable MoveChecks moveChecks;
 
     private final List<PipelineClient> clients = new ArrayList<>(List.of(admin));
 
@@ -142,5 +146,13 @@ final class SimStore extends SimProgram {
     @Override
     public int versionOf(Bytes command) {
         return DataRequests.versionOf(command);
+    }
+
+    @Override
+    public void effect(NodeId node, NodeEffect effect) {
+        if (moveChecks != null) {
+            moveChecks.observe(effect);
+        }
+        super.effect(node, effect);
     }
 }

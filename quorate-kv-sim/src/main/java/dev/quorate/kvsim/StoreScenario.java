@@ -56,6 +56,9 @@ public enum StoreScenario implements CountingScenario {
                                         .pick(List.of(ClusterVersion.V3, ClusterVersion.V4)))
                         : cluster.drawBuild(ClusterVersion.V5);
         SimStore store = new SimStore(cluster, version);
+        if (this != STORE_UPGRADE && this != STORE_RECOVER) {
+            store.moveChecks = new MoveChecks(cluster);
+        }
         if (this == STORE_PAGES) {
             store.commands.addLongStrings();
         }

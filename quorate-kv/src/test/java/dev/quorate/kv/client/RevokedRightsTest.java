@@ -131,6 +131,8 @@ class RevokedRightsTest {
     void aNodeThatCannotConfirmItsUsersDeliversNothing() throws IOException {
         Client elsewhere = running.connect(running.start(options.withUsers(UserStore.inMemory())));
         block("BLPOP a 0");
+        // the start of the second server makes requests, too
+        awaitClient("cmd=blpop");
         isConfirmed = false;
         elsewhere.call("RPUSH a x");
         assertThat(user.read()).startsWith("-CLUSTERDOWN");

@@ -57,6 +57,20 @@ class PubSubTest {
     }
 
     @Test
+    void aSubscriberWithoutALeaderGetsNoEarlierMessage() throws Exception {
+        cluster.failsLinearizableReads = true;
+        subscriber.call("SUBSCRIBE a");
+        cluster.failsLinearizableReads = false;
+
+        // the log's time is in the past, as on a replica that catches up
+        publisher.call("PUBLISH a earlier");
+        cluster.tickAfter(Duration.ofDays(36_500));
+        publisher.call("PUBLISH a later");
+
+        assertThat(subscriber.read()).isEqualTo("[message, a, later]");
+    }
+
+    @Test
     void patternsAndShardChannels() throws Exception {
         assertThat(subscriber.call("PSUBSCRIBE n*")).isEqualTo("[psubscribe, n*, :1]");
         assertThat(subscriber.call("SSUBSCRIBE news")).isEqualTo("[ssubscribe, news, :1]");

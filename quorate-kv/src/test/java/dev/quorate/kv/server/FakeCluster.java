@@ -244,6 +244,9 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
         lastLevel = level;
         lastReadDeadline = deadline;
         Outcome late = new Outcome.Rejected(Code.TIMEOUT, Retry.NOW, null, "time is over");
+        if (failsLinearizableReads && level.equals(ReadLevel.LINEARIZABLE)) {
+            return CompletableFuture.completedFuture(late);
+        }
         return run(
                         reach,
                         () ->
@@ -417,6 +420,9 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
         thread.shutdownNow();
         machines.close();
     }
+
+    /// As on a node that reaches no leader.
+    public volatile boolean failsLinearizableReads;
 
     /// What [#whyClientsLeave] returns.
     public volatile String leavingCause = "";

@@ -194,7 +194,7 @@ final class Mutants {
                 try {
                     attack("shared-from-" + next.name(), next.module(), arguments);
                 } catch (IllegalStateException crashed) {
-                    // HotSpot sometimes crashes after a swap, which says nothing about the mutant
+                    // an earlier mutant may be the cause
                     System.out.println(crashed.getMessage());
                 }
             }
@@ -273,9 +273,12 @@ final class Mutants {
         // most tests of rows and of the listener use the commands of Redis
         boolean isBelowStore = module.equals("quorate-rows") || module.equals("quorate-listener");
         classPath.append(isBelowStore ? ":../" + module + "/target/test-classes" : "");
-        // the timers in rows are tested with entities
-        if (module.equals("quorate-rows")) {
+        // the timers in rows, and the calls of a node, are tested with entities
+        if (module.equals("quorate-rows") || module.equals("quorate-node")) {
             classPath.append(":../quorate-entities/target/test-classes");
+        }
+        if (module.equals("quorate-core")) {
+            classPath.append(":../quorate-sim/target/test-classes");
         }
         for (String own : System.getProperty("java.class.path").split(":")) {
             classPath.append(':').append(Path.of(own).toAbsolutePath());

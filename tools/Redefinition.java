@@ -1,4 +1,9 @@
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.FieldModel;
+import java.lang.classfile.MethodModel;
 import java.lang.instrument.ClassDefinition;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
@@ -31,9 +36,13 @@ public final class Redefinition {
                 String name = classes.relativize(file).toString();
                 // initialized now, so that no constant keeps a mutated value
                 Class<?> type = Class.forName(name.replace(".class", "").replace('/', '.'));
-                mutated.add(new ClassDefinition(type, Files.readAllBytes(file)));
+
                 try (var in = loader.getResourceAsStream(name)) {
-                    original.add(new ClassDefinition(type, in.readAllBytes()));
+                    byte[] bytes = in.readAllBytes();
+                    original.add(new ClassDefinition(type, bytes));
+                    mutated.add(
+                            new ClassDefinition(
+                                    type, withMembers(bytes, ClassFile.of().parse(file))));
                 }
             }
             jvm.redefineClasses(mutated.toArray(ClassDefinition[]::new));
@@ -45,5 +54,19 @@ public final class Redefinition {
         } finally {
             jvm.redefineClasses(original.toArray(ClassDefinition[]::new));
         }
+    }
+
+    /// Keeps the original's constant pool: HotSpot 25 crashes if the entry of a nest host moves.
+    private static byte[] withMembers(byte[] original, ClassModel mutant) {
+        ClassFile format = ClassFile.of();
+        return format.transformClass(
+                format.parse(original),
+                ClassTransform.dropping(
+                                part -> part instanceof FieldModel || part instanceof MethodModel)
+                        .andThen(
+                                ClassTransform.endHandler(type -> {
+                                    mutant.fields().forEach(type);
+                                    mutant.methods().forEach(type);
+                                })));
     }
 }

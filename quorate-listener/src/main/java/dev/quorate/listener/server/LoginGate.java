@@ -95,7 +95,7 @@ final class LoginGate {
             return new Plan.FinalAnswer(
                     new Reply.Failure("LOADING " + cause + "; try another node"));
         }
-        // clients ignore errors of CLIENT at the start, and Quorate's own has its own failover
+        // clients ignore errors of CLIENT at the start, and Quorate's client fails over anyway
         boolean isEvicted =
                 dispatcher.endsUnservedConnections()
                         && !is(request, "client")

@@ -135,8 +135,8 @@ final class ViewReaders extends ExpiringPairs {
                     "a read of %d groups has taken the locks %s"
                             .formatted(groups, lockEntries.size()));
         }
-        // a transaction in place of the views may read without locks
-        if (queryTasks() - tasksBefore < groups) {
+        // A transaction in place of the views may read without locks. A page has at most four keys.
+        if (queryTasks() - tasksBefore < Math.max(groups, KEYS / 4)) {
             throw cluster.unsafe("a read of " + groups + " groups has not read all their views");
         }
         // the write's own commit is no wait

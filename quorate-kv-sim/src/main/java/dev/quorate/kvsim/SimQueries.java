@@ -130,8 +130,7 @@ final class SimQueries extends SimProgram {
         if (effect instanceof NodeEffect.Query query
                 && query.query() instanceof ViewRequest.LastChange) {
             count("validation");
-            if (!ClusterFeature.VALIDATED_CUTS.isIn(
-                    Objects.requireNonNull(cluster.view()).version())) {
+            if (!ClusterFeature.VALIDATED_CUTS.isIn(cluster.highestVersion())) {
                 violations.add("a view was validated before cluster version 5");
             }
         }

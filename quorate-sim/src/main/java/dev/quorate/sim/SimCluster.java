@@ -245,6 +245,11 @@ public final class SimCluster {
         return draw.buildBeforeUpgrade(oldest);
     }
 
+    /// The highest cluster version that any node has applied. A view may be older after a restart.
+    public int highestVersion() {
+        return world().clusterVersion;
+    }
+
     /// The build with which the nodes have begun.
     public int firstBuild() {
         return world().firstBuild;

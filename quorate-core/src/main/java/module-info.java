@@ -28,6 +28,11 @@ module dev.quorate.core {
     exports dev.quorate.coordination to
             dev.quorate.node,
             dev.quorate.sim;
+    exports dev.quorate.effect to
+            dev.quorate.rows,
+            dev.quorate.entities,
+            dev.quorate.node,
+            dev.quorate.sim;
     exports dev.quorate.enrolment to
             com.fasterxml.jackson.databind,
             dev.quorate.node,

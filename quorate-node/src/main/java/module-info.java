@@ -24,6 +24,10 @@ module dev.quorate.node {
     exports dev.quorate.node.directory;
     exports dev.quorate.node.identity;
     exports dev.quorate.entity.wire to
+            com.fasterxml.jackson.databind,
+            dev.quorate.admin,
+            dev.quorate.entities;
+    exports dev.quorate.node.boundary to
             dev.quorate.entities;
     exports dev.quorate.node.address to
             dev.quorate.admin,

@@ -44,6 +44,8 @@ public final class UserCode implements BiConsumer<String, Throwable> {
             String place, Supplier<T> code, Function<Throwable, T> onFailure) {
         try {
             return code.get();
+        } catch (CallDetached detached) {
+            throw detached;
         } catch (Throwable failure) {
             clearInterrupt(place);
             return onFailure.apply(failure);
@@ -56,6 +58,8 @@ public final class UserCode implements BiConsumer<String, Throwable> {
     public void run(String place, Runnable code, Consumer<Throwable> onFailure) {
         try {
             code.run();
+        } catch (CallDetached detached) {
+            throw detached;
         } catch (Throwable failure) {
             clearInterrupt(place);
             onFailure.accept(failure);

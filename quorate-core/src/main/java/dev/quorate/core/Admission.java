@@ -104,6 +104,11 @@ final class Admission {
         return shortage;
     }
 
+    /// Why the data of a group must not grow; null if it may.
+    @Nullable String growthRefusal(GroupId group) {
+        return reserve == null ? null : reserve.growthRefusal(group);
+    }
+
     /// The results that the group will keep because of a write.
     private static List<SessionKey> resultsOf(Request write) {
         if (!(write.transaction() instanceof TransactionEntry.Lock lock)) {

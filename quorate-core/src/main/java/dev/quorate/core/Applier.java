@@ -89,7 +89,8 @@ interface Applier {
                                         ReadLevel.Linearizable _,
                                         ReadLevel.Lease _ ->
                                         asOfMicros;
-                            }));
+                            },
+                            turn.correctedMicros() - turn.now().wallMicros()));
         }
 
         @Override

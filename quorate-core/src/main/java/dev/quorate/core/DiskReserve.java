@@ -140,6 +140,11 @@ final class DiskReserve {
         return refusal != null && grows(write) ? refusal : null;
     }
 
+    /// Why a leader refuses to add data to a group; null if it does not.
+    @Nullable String growthRefusal(GroupId group) {
+        return isAnyFull() ? refusal(group) : null;
+    }
+
     private boolean isAnyFull() {
         if (alertsIndex != view.get().index()) {
             alertsIndex = view.get().index();

@@ -174,6 +174,16 @@ final class GroupLocks implements LockGate.Listener<Request> {
     }
 
     @Override
+    public SlotSet reserved() {
+        return group.reservedSlots();
+    }
+
+    /// A slot is not reserved any more.
+    void released() {
+        node.changed(this);
+    }
+
+    @Override
     public void blocks(Grant grant, boolean shouldYield) {
         Objects.requireNonNull(leading).monitor().blocks(grant, shouldYield);
     }

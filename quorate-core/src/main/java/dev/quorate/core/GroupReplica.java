@@ -6,6 +6,8 @@ import dev.quorate.check.CheckMessage;
 import dev.quorate.check.CheckRecord;
 import dev.quorate.check.CheckTable;
 import dev.quorate.core.Request.Kind;
+import dev.quorate.effect.Evaluator;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Effects;
 import dev.quorate.raft.Entry;
@@ -21,9 +23,11 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.SlotSet;
 import dev.quorate.wire.PeerMessage;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One replica on this node and the requests that wait for it. [Raft] decides what is in the log;
@@ -44,6 +48,7 @@ final class GroupReplica {
     private final Effects effects = this::execute;
 
     private @Nullable GroupLocks locks;
+    private @Nullable GroupEvaluations evaluations;
     private @Nullable Request proposing;
     private long tickAtMicros = Long.MAX_VALUE;
     private boolean tickProposed;
@@ -121,6 +126,31 @@ final class GroupReplica {
         locks = reported;
     }
 
+    /// The state machine has an evaluator, which is in this mode.
+    void evaluatorMode(Evaluator.Mode mode, Supplier<MetadataView> view) {
+        if (evaluations == null) {
+            evaluations = new GroupEvaluations(this, turn, requests, view, mode);
+        }
+        evaluations.mode(mode);
+    }
+
+    /// Appends the effects that the lane has computed.
+    void evaluated(NodeInput.Evaluated done) {
+        if (evaluations != null && works()) {
+            evaluations.evaluated(done);
+        }
+    }
+
+    /// Whether the state machine has an evaluator, and has not applied a marker.
+    boolean awaitsMarker() {
+        return evaluations != null && !evaluations.isMarked();
+    }
+
+    /// The slots whose writes have passed the gate, and are not appended yet (rule E7).
+    SlotSet reservedSlots() {
+        return evaluations == null ? SlotSet.NONE : evaluations.reservedSlots();
+    }
+
     /// Why the whole replica has halted, or null.
     @Nullable String halted() {
         return halted;
@@ -160,7 +190,12 @@ final class GroupReplica {
     }
 
     ReplicaProgress progress(boolean diskHangs) {
-        return new ReplicaProgress(isCurrent(), hasCaughtUp, diskHangs, fetchFailure);
+        return new ReplicaProgress(
+                isCurrent(),
+                hasCaughtUp,
+                diskHangs,
+                fetchFailure,
+                evaluations != null && evaluations.replaysHandlers());
     }
 
     void fetchFailed(String cause) {
@@ -195,14 +230,23 @@ final class GroupReplica {
         step(new RaftInput.Received(new Member(from, envelope.from()), envelope.message()));
     }
 
+    /// Appends a write, after its handler has run if it is a message.
     void propose(Request request) {
-        Entry.Kind kind =
-                request.kind() == Kind.SESSION_WRITE
-                        ? Entry.Kind.SESSION_COMMAND
-                        : Entry.Kind.COMMAND;
+        if (evaluations == null || !evaluations.takes(request)) {
+            append(request, request.proposal());
+        }
+    }
+
+    /// Appends an entry.
+    ///
+    /// @param request gets the entry's result; null for none
+    /// @return whether Raft has accepted it
+    boolean append(@Nullable Request request, RaftInput.Propose proposal) {
+        long before = raft.lastPosition().index();
         proposing = request;
-        step(request.proposal(kind));
+        step(proposal);
         proposing = null;
+        return raft.lastPosition().index() > before;
     }
 
     /// Starts a membership change.
@@ -231,10 +275,22 @@ final class GroupReplica {
                 && !tickProposed
                 && (turn.now().wallMicros() >= tickAtMicros || reads.waitsForTime())) {
             tickProposed = true;
-            lastTick = applier.nextTick(lastTick);
-            step(new RaftInput.ProposeTick(lastTick.payload()));
+            if (evaluations == null || reads.waitsForTime() || !evaluations.takesTick()) {
+                proposeTick();
+            }
         }
         step(new RaftInput.Wakeup());
+    }
+
+    void proposeTick() {
+        lastTick = applier.nextTick(lastTick);
+        step(new RaftInput.ProposeTick(lastTick.payload()));
+    }
+
+    /// A tick that was due has led to no entry; the next one is due at this log time.
+    void postponeTick(long atMicros) {
+        tickAtMicros = atMicros;
+        tickProposed = false;
     }
 
     void step(RaftInput input) {
@@ -272,6 +328,9 @@ final class GroupReplica {
         try {
             reads.release(); // an installed snapshot advances the state without an Applied
             checkProgress();
+            if (evaluations != null) {
+                evaluations.flush();
+            }
             boolean isUnused =
                     !id().equals(GroupId.METADATA)
                             && !reads.isInUse()
@@ -296,9 +355,11 @@ final class GroupReplica {
         wasApplyStalled = raft.isApplyStalled();
     }
 
-    /// See [GroupWrites#firstIndex].
+    /// The first entry whose result a request, or the overlay of effects, needs.
     long firstAwaited() {
-        return writes.firstIndex();
+        return Math.min(
+                writes.firstIndex(),
+                evaluations == null ? Long.MAX_VALUE : evaluations.firstIndex());
     }
 
     /// Handles the result of applied entries up to `index`.
@@ -327,10 +388,17 @@ final class GroupReplica {
             if (entry.index() <= index) {
                 reads.applied(entry.term(), entry.stampMicros());
                 Outcome outcome = results.of(entry);
+                if (evaluations != null) {
+                    evaluations.applied(entry, outcome);
+                }
                 writes.applied(
                         entry.position(),
                         new WriteCompletion(
-                                requests, outcome, results.locked(), entry.stampMicros()));
+                                requests,
+                                outcome,
+                                results.locked(),
+                                results.isStale(),
+                                entry.stampMicros()));
             }
         }
     }
@@ -349,6 +417,7 @@ final class GroupReplica {
         }
         suspendedAt = null;
         lane.reopen();
+        resetEvaluations();
         reads.applied(0, 0);
         step(new RaftInput.Closed());
         turn.emit(new NodeEffect.Open(id()));
@@ -407,8 +476,15 @@ final class GroupReplica {
     private void stopped(String cause) {
         lane.stopped();
         applyStopped = cause;
+        resetEvaluations();
         turn.trace(new Trace.ApplyStopped(id(), cause));
         markUnknown(Long.MAX_VALUE, whyStopped());
+    }
+
+    private void resetEvaluations() {
+        if (evaluations != null) {
+            evaluations.reset();
+        }
     }
 
     /// Why this replica does not serve requests, though it takes part in its group.
@@ -472,6 +548,7 @@ final class GroupReplica {
                 changes.forget(request);
             }
             case READING -> reads.forget(request);
+            case EVALUATING -> Objects.requireNonNull(evaluations).forget(request);
             case GATED -> Objects.requireNonNull(locks).forget(request);
             case BATCHED, PARKED, FORWARDED, SETTLED -> {}
         }

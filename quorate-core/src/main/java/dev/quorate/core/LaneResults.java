@@ -18,6 +18,7 @@ final class LaneResults implements Results {
     private final GroupId group;
     private final Iterator<EntryResult> results;
     private @Nullable SlotSet locked;
+    private boolean isStale;
 
     /// @param results of the commands among the entries, in order
     LaneResults(GroupId group, List<EntryResult> results) {
@@ -28,6 +29,7 @@ final class LaneResults implements Results {
     @Override
     public Outcome of(Entry entry) {
         locked = null;
+        isStale = false;
         boolean hasResult =
                 entry.kind() == Entry.Kind.COMMAND || entry.kind() == Entry.Kind.SESSION_COMMAND;
         if (!hasResult) {
@@ -47,6 +49,14 @@ final class LaneResults implements Results {
                         /* leader= */ null,
                         "its slots are locked");
             }
+            case EntryResult.Stale() -> {
+                isStale = true;
+                yield new Outcome.Rejected(
+                        Code.CHANGE_UNDER_WAY,
+                        Retry.NOW,
+                        /* leader= */ null,
+                        "its effect is stale");
+            }
             case EntryResult.Refused(Code code, String sentence) ->
                     new Outcome.Rejected(code, Retry.NEVER, /* leader= */ null, sentence);
         };
@@ -55,6 +65,11 @@ final class LaneResults implements Results {
     @Override
     public @Nullable SlotSet locked() {
         return locked;
+    }
+
+    @Override
+    public boolean isStale() {
+        return isStale;
     }
 
     private Outcome written(Entry entry, Served served, Bytes result) {

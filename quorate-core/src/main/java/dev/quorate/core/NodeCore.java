@@ -157,6 +157,12 @@ public final class NodeCore {
         checker.compareStatesEvery(interval);
     }
 
+    /// Has the replicas of this node's groups compared once, this long after its start: it may run
+    /// another program than the others. Called before the first step, if at all.
+    public void compareStatesAfter(Duration delay) {
+        checker.compareStatesAfter(delay);
+    }
+
     /// Sets the memory for results that are kept for retries (`ResultBudget.limit`). Called before
     /// the first step, if at all.
     public void keepResultsUpTo(long bytes) {
@@ -306,6 +312,10 @@ public final class NodeCore {
             case NodeInput.WentBack(GroupId id) -> onLane(id, GroupReplica::wentBack);
             case NodeInput.Applied applied ->
                     onLane(applied.group(), group -> applied(group, applied));
+            case NodeInput.EvaluatorMode(GroupId id, var mode) ->
+                    onLane(id, group -> group.evaluatorMode(mode, metadata::view));
+            case NodeInput.Evaluated done -> onLane(done.group(), group -> group.evaluated(done));
+            case NodeInput.QueryDetached(long requestId) -> requests.repeatRead(requestId);
             case NodeInput.SlotCrowded(GroupId group, int slot) -> transactions.drain(group, slot);
             case NodeInput.LocksChanged change ->
                     onLane(change.group(), group -> transactions.locksChanged(group, change));

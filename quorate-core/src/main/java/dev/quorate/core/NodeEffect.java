@@ -3,6 +3,7 @@ package dev.quorate.core;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.check.CheckMessage;
+import dev.quorate.effect.EvaluationBatch;
 import dev.quorate.metadata.CommittedEntry;
 import dev.quorate.metadata.MetadataState;
 import dev.quorate.metadata.MetadataView;
@@ -89,6 +90,10 @@ public sealed interface NodeEffect {
         }
     }
 
+    /// Runs messages and timers on the leader. Completed by any number of [NodeInput.Evaluated],
+    /// unless the state machine is closed first.
+    record Evaluate(GroupId group, EvaluationBatch batch) implements ForStateMachine {}
+
     /// Queries the state machine. Completed by [NodeInput.Answered] or [NodeInput.QueryFailed];
     /// after the deadline it needs no completion.
     ///
@@ -97,6 +102,7 @@ public sealed interface NodeEffect {
     /// @param routing the owners of the vShards, as this node knows them
     /// @param closedMicros the query waits for transactions that may have written up to this log
     ///   time; 0 for none
+    /// @param correctionMicros what must be added to the wall clock to get the cluster's time
     record Query(
             long requestId,
             GroupId group,
@@ -106,8 +112,32 @@ public sealed interface NodeEffect {
             long asOfMicros,
             long deadlineNanos,
             RoutingTable routing,
-            long closedMicros)
+            long closedMicros,
+            long correctionMicros)
             implements ForStateMachine {
+        /// For a node whose clock is right.
+        public Query(
+                long requestId,
+                GroupId group,
+                GroupQuery query,
+                long appliedIndex,
+                long appliedMicros,
+                long asOfMicros,
+                long deadlineNanos,
+                RoutingTable routing,
+                long closedMicros) {
+            this(
+                    requestId,
+                    group,
+                    query,
+                    appliedIndex,
+                    appliedMicros,
+                    asOfMicros,
+                    deadlineNanos,
+                    routing,
+                    closedMicros,
+                    0);
+        }
 
         /// Whether a vShard may have moved without this replica having applied that. The caller of
         /// a read of earlier data may even know of a first move before this node does.

@@ -4,6 +4,8 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachine;
 import dev.quorate.check.CheckMessage;
+import dev.quorate.effect.Evaluation;
+import dev.quorate.effect.Evaluator;
 import dev.quorate.placement.DiskSpace;
 import dev.quorate.placement.NodeLoad;
 import dev.quorate.raft.Configuration;
@@ -132,6 +134,19 @@ public sealed interface NodeInput {
     /// @param isWhole whether the events begin with an empty table
     record LocksChanged(GroupId group, boolean isWhole, List<LockEvent> events)
             implements NodeInput {}
+
+    /// The state machine has an [Evaluator]. Precedes the [Opened], [Restored] or [Applied] that
+    /// includes this mode.
+    record EvaluatorMode(GroupId group, Evaluator.Mode mode) implements NodeInput {}
+
+    /// Results of a [NodeEffect.Evaluate], or of several.
+    ///
+    /// @param tickAtMicros as in [Applied]
+    record Evaluated(GroupId group, long term, List<Evaluation> results, long tickAtMicros)
+            implements NodeInput {}
+
+    /// The handler of a read has ended without an answer after it had left its lane: ask again.
+    record QueryDetached(long requestId) implements NodeInput {}
 
     /// A query waits for a moment at which its slot has no grant on keys. Repeated while it does.
     record SlotCrowded(GroupId group, int slot) implements NodeInput {}

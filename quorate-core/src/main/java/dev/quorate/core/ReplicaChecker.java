@@ -25,6 +25,7 @@ import dev.quorate.types.Moment;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.PeerMessage;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ final class ReplicaChecker {
     private static final int SCANS_MAX = 8;
 
     private static final int REMOVALS_MAX = 64;
+    private static final int REQUESTS_MAX = 256;
 
     private final NodeId self;
     private final Turn turn;
@@ -60,6 +62,9 @@ final class ReplicaChecker {
     private long dueNanos;
     private long sweepNanos;
     private int cursor;
+    // when the comparison of all groups of this node is requested; null if it is not, or not any
+    // more
+    private @Nullable Long requestNanos;
 
     ReplicaChecker(
             NodeId self,
@@ -88,6 +93,32 @@ final class ReplicaChecker {
                         schedule.startNanos());
     }
 
+    void compareStatesAfter(Duration delay) {
+        requestNanos = schedule.startNanos() + delay.toNanos();
+    }
+
+    /// Any leader takes the requests from group 0.
+    private void requestOwnGroups(long now) {
+        List<MetadataEntry> all = new ArrayList<>();
+        for (GroupReplica replica : registry.all()) {
+            if (!replica.id().equals(GroupId.METADATA)
+                    && replica.raft().configuration().voters().size() > 1) {
+                all.add(CheckTable.requesting(replica.id()));
+            }
+        }
+        requestNanos = null;
+        for (int from = 0; from < all.size(); from += REQUESTS_MAX) {
+            propose(
+                    new MetadataEntry.Batch(
+                            all.subList(from, Math.min(all.size(), from + REQUESTS_MAX))),
+                    outcome -> {
+                        if (!(outcome instanceof Outcome.Applied)) {
+                            requestNanos = now + 2 * REQUEST_NANOS;
+                        }
+                    });
+        }
+    }
+
     private boolean isEnabled() {
         return metadata.view().version() >= CheckEntry.VERSION;
     }
@@ -101,6 +132,9 @@ final class ReplicaChecker {
         long now = turn.now().nanos();
         if (now - dueNanos < 0 || !isEnabled()) {
             return;
+        }
+        if (requestNanos != null && now - requestNanos >= 0) {
+            requestOwnGroups(now);
         }
         Set<GroupId> groups = new LinkedHashSet<>(busy);
         groups.addAll(checks().requested());

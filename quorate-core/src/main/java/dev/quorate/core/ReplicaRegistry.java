@@ -318,6 +318,9 @@ final class ReplicaRegistry implements GroupHost {
                 end(hosted);
             } else if (hosted != null && !info.members().isEmpty()) {
                 hosted.step(new RaftInput.Prefer(info.members().getFirst().replica()));
+                if (hosted.awaitsMarker()) {
+                    touched(hosted); // the cluster version may have risen
+                }
                 if (hosted.raft().isLeader() && !reconciler.isSettled(hosted)) {
                     hosted.step(new RaftInput.Awake());
                 }

@@ -4,11 +4,13 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Served;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.effect.EffectCommands;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.RaftInput;
 import dev.quorate.read.GroupQuery;
 import dev.quorate.read.RecordedQuery;
 import dev.quorate.session.GroupEntry;
+import dev.quorate.session.SessionCommand;
 import dev.quorate.transaction.Age;
 import dev.quorate.transaction.LockGate;
 import dev.quorate.transaction.SlotQuery;
@@ -34,6 +36,8 @@ final class Request {
         FORWARDED,
         /// Transactions to release its slots.
         GATED,
+        /// Its handler to run on this leader.
+        EVALUATING,
         /// Its log entry to be applied on this node.
         PROPOSED,
         /// The read index to be confirmed and applied, then the state machine to answer.
@@ -338,16 +342,24 @@ final class Request {
                 : outcome;
     }
 
-    /// The log time that a transaction or the hand-over of a vShard gives to an entry; 0 for none.
+    /// The log time that a transaction, an effect or the hand-over of a vShard gives to an entry; 0
+    /// for none.
     static long givenStamp(Entry entry) {
         GroupEntry decoded = GroupEntry.in(entry);
-        long afterMicros = decoded == null ? 0 : decoded.afterMicros();
+        if (decoded == null || decoded instanceof GroupEntry.SessionWrite) {
+            return EffectCommands.revisionAt(
+                    entry.payload(), decoded == null ? 0 : SessionCommand.COMMAND_OFFSET);
+        }
+        long afterMicros = decoded.afterMicros();
         return afterMicros == 0 ? 0 : afterMicros + 1;
     }
 
-    /// The input that proposes it as an entry of this kind.
-    RaftInput.Propose proposal(Entry.Kind kind) {
-        return new RaftInput.Propose(id, kind, payload(), entry == null ? 0 : entry.afterMicros());
+    /// The input that proposes it.
+    RaftInput.Propose proposal() {
+        return entry == null
+                ? new RaftInput.Propose(id, Entry.Kind.COMMAND, payload(), 0)
+                : new RaftInput.Propose(
+                        id, Entry.Kind.SESSION_COMMAND, payload(), entry.afterMicros());
     }
 
     /// The other node for whose replica a read of this node is meant; null for any replica.
@@ -482,6 +494,10 @@ final class Request {
 
     void gated() {
         stage = Stage.GATED;
+    }
+
+    void evaluating() {
+        stage = Stage.EVALUATING;
     }
 
     // ---- reads on a lease ----------------------------------------------------------------------

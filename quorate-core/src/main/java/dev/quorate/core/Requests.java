@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// one answer.
 ///
 /// A request is *parked* while no leader of its group is known, *forwarded* to another node,
-/// *gated* behind locks, *proposed*, or *reading*. A write is reported as not applied only when
-/// that is certain; a write that was given to a leader ends as applied, as refused by the log, or
-/// as unknown (rule R21).
+/// *gated* behind locks, *evaluating*, *proposed*, or *reading*. A write is reported as not applied
+/// only when that is certain; a write that was given to a leader ends as applied, as refused by the
+/// log, or as unknown (rule R21).
 final class Requests {
     /// Client id of the node's own requests whose answer is not needed.
     static final long NODE_ITSELF = Long.MIN_VALUE;
@@ -486,6 +486,14 @@ final class Requests {
         reroutes.add(request);
     }
 
+    /// Routes a read again, unless it has ended.
+    void repeatRead(long requestId) {
+        Request request = table.find(requestId);
+        if (request != null && request.stage() == Stage.SETTLED) {
+            retry(request);
+        }
+    }
+
     /// The leader of a group is known: its parked requests are routed again.
     void leaderKnown(GroupId group) {
         table.forEach(request -> {
@@ -552,6 +560,20 @@ final class Requests {
                             Objects.requireNonNull(group.locks()).obstacleOf(request));
                 }
             }
+            case EVALUATING -> {
+                if (now + forwardMarginNanos(request) - request.deadlineNanos() >= 0) {
+                    refuse(
+                            request,
+                            Code.TIMEOUT,
+                            Retry.LATER,
+                            null,
+                            explained(
+                                    request,
+                                    "the leader of "
+                                            + request.group()
+                                            + " has not run the message in time"));
+                }
+            }
             case READING, SETTLED -> {
                 if (late) {
                     refuse(
@@ -578,7 +600,11 @@ final class Requests {
                 && Objects.requireNonNull(request.need()).moving() == null) {
             return COMMIT_NANOS;
         }
-        // so that a node that has forwarded it learns that it was not applied
+        return forwardMarginNanos(request);
+    }
+
+    /// A node that has forwarded a request must learn in time that it was not applied.
+    private static long forwardMarginNanos(Request request) {
         return request.origin() == null ? 0 : 3 * SWEEP_NANOS;
     }
 

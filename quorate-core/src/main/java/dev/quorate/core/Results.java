@@ -15,4 +15,9 @@ interface Results {
     default @Nullable SlotSet locked() {
         return null;
     }
+
+    /// Whether the last entry was not applied, and its message must run again.
+    default boolean isStale() {
+        return false;
+    }
 }

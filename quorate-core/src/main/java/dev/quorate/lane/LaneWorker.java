@@ -18,6 +18,14 @@ public interface LaneWorker<T> {
     /// Makes results durable as far as possible and releases resources. The last call.
     void close(Moment now);
 
+    /// Called by another thread during a long [#process], every few milliseconds.
+    ///
+    /// @return whether that call has left the worker, which may be called again; it then ends with
+    ///   [dev.quorate.boundary.CallDetached], if at all
+    default boolean detachCall() {
+        return false;
+    }
+
     /// Why the lane cannot do its work at present; empty if it can. Any thread.
     default String trouble() {
         return "";

@@ -68,12 +68,10 @@ final class MachineViews {
             case ViewRequest.ReadLocked read -> readLocked(read, context);
             case ViewRequest.Read read -> {
                 View view = views.use(KIND, read.snapshot());
-                yield new BytesWriter()
-                        .list(
-                                view == null
-                                        ? List.of()
-                                        : List.of(view.reader().read(read.query(), read.mask())))
-                        .finish();
+                yield found(
+                        view == null
+                                ? List.of()
+                                : List.of(view.reader().read(read.query(), read.mask())));
             }
             case ViewRequest.Renew(long snapshot) -> {
                 var _ = views.use(KIND, snapshot);
@@ -84,6 +82,13 @@ final class MachineViews {
                 yield Bytes.EMPTY;
             }
         };
+    }
+
+    /// The answer to a [ViewRequest.Read].
+    ///
+    /// @param reply empty if the view is not open
+    static Bytes found(List<Bytes> reply) {
+        return new BytesWriter().list(reply).finish();
     }
 
     private boolean open(long snapshot) {

@@ -19,6 +19,7 @@ public final class MachineWorkers {
     final ScanPace pace = new ScanPace();
     final WaitingQueries waitingQueries = new WaitingQueries();
     volatile ViewBorrower.Directory borrowers = ViewBorrower.Directory.NONE;
+    volatile boolean savesAtStop;
     private final long flushEveryNanos;
     private final long firstFlushNanos;
 
@@ -42,6 +43,12 @@ public final class MachineWorkers {
         this.log = log;
         this.flushEveryNanos = flushEveryNanos;
         this.firstFlushNanos = firstFlushNanos;
+    }
+
+    /// Makes the workers save the states on the heap when they close. The next start, which may run
+    /// another program, then has no command to apply again.
+    public void saveAtStop() {
+        savesAtStop = true;
     }
 
     /// Lets the queries of this node borrow views.

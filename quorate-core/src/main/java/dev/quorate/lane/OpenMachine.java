@@ -10,6 +10,9 @@ import dev.quorate.core.NodeEffect.CopyShard;
 import dev.quorate.core.NodeEffect.Open;
 import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
+import dev.quorate.effect.Evaluation;
+import dev.quorate.effect.EvaluationBatch;
+import dev.quorate.effect.Evaluator;
 import dev.quorate.query.LastWrites;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.SnapshotMeta;
@@ -17,6 +20,7 @@ import dev.quorate.read.HeldViews;
 import dev.quorate.read.ViewRequest;
 import dev.quorate.session.EntryResult;
 import dev.quorate.session.MachineLocks;
+import dev.quorate.session.SessionKey;
 import dev.quorate.session.SessionedMachine;
 import dev.quorate.shard.ShardTable;
 import dev.quorate.types.Bytes;
@@ -27,6 +31,7 @@ import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// One group's open state machine on its lane: applies log entries and posts the results.
@@ -54,6 +59,9 @@ final class OpenMachine {
     private final MachineExports exports;
     private final MachineViews views;
     private final HeldViews held;
+    private final @Nullable Evaluator evaluator;
+    private Evaluator.@Nullable Mode reportedMode;
+    private long evaluatedTerm;
     private LogPosition begins;
     private long beginsMicros;
     private LogPosition applied;
@@ -88,6 +96,7 @@ final class OpenMachine {
         this.begins = begins;
         this.beginsMicros = beginsMicros;
         sessions = new SessionedMachine(machine);
+        evaluator = machine instanceof Evaluator.Source source ? source.evaluator() : null;
         digests = new ReplicaDigests(machine, code, held);
         sessions.observe(digests);
         exports = new MachineExports(machine, held, copies::close);
@@ -160,8 +169,45 @@ final class OpenMachine {
         return sessions.locks();
     }
 
-    /// Posts all locks, after the machine was opened or restored.
+    /// Null if the machine has no messages that run on the leader.
+    @Nullable Evaluator evaluator() {
+        return evaluator;
+    }
+
+    /// Queues messages and timers for [#evaluate].
+    void submit(EvaluationBatch batch) {
+        evaluatedTerm = batch.term();
+        Objects.requireNonNull(evaluator).submit(batch);
+    }
+
+    /// Runs the queued messages and timers, and posts their effects.
+    void evaluate(long nowNanos, Completions completions) {
+        List<Evaluation> results =
+                Objects.requireNonNull(evaluator)
+                        .run(nowNanos, key -> sessions.isApplied(SessionKey.decode(key)));
+        if (results.isEmpty()) {
+            return;
+        }
+        if (sessions.shards().unclean() != null) {
+            results.replaceAll(one ->
+                    one instanceof Evaluation.TimersEnded
+                            ? new Evaluation.TimersEnded(/* needsTick= */ true)
+                            : one);
+        }
+        completions.post(
+                new NodeInput.Evaluated(group, evaluatedTerm, results, sessions.tickAtMicros()));
+    }
+
+    private void postMode(Completions completions) {
+        if (evaluator != null && !evaluator.mode().equals(reportedMode)) {
+            reportedMode = evaluator.mode();
+            completions.post(new NodeInput.EvaluatorMode(group, reportedMode));
+        }
+    }
+
+    /// Posts all locks and the evaluator's mode, after the machine was opened or restored.
     void postLocks(Completions completions) {
+        postMode(completions);
         MachineLocks locks = locks();
         if (locks != null) {
             completions.post(
@@ -249,6 +295,7 @@ final class OpenMachine {
             completions.post(
                     new NodeInput.LocksChanged(group, /* isWhole= */ false, locks.takeEvents()));
         }
+        postMode(completions);
         long tickAtMicros = tickAtMicros(batches);
         int next = 0;
         for (Apply batch : batches) {
@@ -397,6 +444,16 @@ final class OpenMachine {
         }
         reportedDurable = durable;
         completions.post(new NodeInput.Flushed(group, durable));
+    }
+
+    /// Saves a state that only the log makes durable, and returns when that is done.
+    void saveNow() {
+        if (machine.durableApplied() == 0
+                && applied.term() > 0
+                && applied.index() > savedIndex()
+                && !isUnfinished()) {
+            states.replace(group, applied, appliedMicros, checkpoint());
+        }
     }
 
     /// Saves the state once the entries since the last time are as large as the state: so saving at

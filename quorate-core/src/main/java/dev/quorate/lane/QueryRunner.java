@@ -5,10 +5,12 @@ import dev.quorate.api.NotYet;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.QueryContext;
+import dev.quorate.boundary.CallDetached;
 import dev.quorate.boundary.DamagedData;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
+import dev.quorate.effect.Evaluator;
 import dev.quorate.gather.ViewBorrower;
 import dev.quorate.query.GroupState;
 import dev.quorate.read.ExportRequest;
@@ -22,8 +24,10 @@ import dev.quorate.transaction.TransactionAnswer;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.LogPosition;
 import dev.quorate.types.Moment;
 import dev.quorate.types.VShardSet;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +52,8 @@ final class QueryRunner {
     private final Map<GroupId, List<Query>> waiting = new TreeMap<>();
     private final TreeSet<GroupId> changed = new TreeSet<>();
     private final MachineWorkers node;
+    // the rest of a repetition, which another thread continues after a handler was detached
+    private final ArrayDeque<Query> repeating = new ArrayDeque<>();
     private long repeatAtNanos;
 
     QueryRunner(MachineWorkers node) {
@@ -93,6 +99,16 @@ final class QueryRunner {
     /// @param machines the open machine of a group; null if there is none
     /// @return nanoseconds until the next call is due; [Long#MAX_VALUE] for never
     long repeat(Moment now, Function<GroupId, @Nullable OpenMachine> machines) {
+        while (!repeating.isEmpty()) {
+            Query query = repeating.remove();
+            OpenMachine open = machines.apply(query.group());
+            if (open == null) {
+                refuse(query, Code.OVERLOADED, "its state machine was closed on this node");
+            } else {
+                keep(query);
+                changed.add(query.group());
+            }
+        }
         if (changed.isEmpty()) {
             return Long.MAX_VALUE;
         }
@@ -113,16 +129,18 @@ final class QueryRunner {
     }
 
     private void repeat(GroupId group, OpenMachine open, long wallMicros) {
-        List<Query> stillWaiting = new ArrayList<>();
-        for (Query query : remove(group)) {
+        repeating.addAll(remove(group));
+        while (!repeating.isEmpty()) {
+            Query query = repeating.remove();
             if (!answer(query, open, wallMicros, /* isRepeated= */ true)) {
-                stillWaiting.add(query);
+                keep(query);
             }
         }
-        if (!stillWaiting.isEmpty()) {
-            waiting.put(group, stillWaiting);
-            node.waitingQueries.add(stillWaiting.size());
-        }
+    }
+
+    private void keep(Query query) {
+        waiting.computeIfAbsent(query.group(), _ -> new ArrayList<>()).add(query);
+        node.waitingQueries.add(1);
     }
 
     /// Drops waiting queries whose deadline has passed: the core has answered them.
@@ -164,8 +182,12 @@ final class QueryRunner {
                         isNewer ? open.appliedMicros() : query.appliedMicros(),
                         wallMicros,
                         query.asOfMicros());
+        LaneState state = new LaneState(open, query, context, isNewer ? open.applied() : null);
         try {
-            LaneState state = new LaneState(open, query, context, isNewer);
+            Evaluator evaluator = open.evaluator();
+            if (evaluator != null) {
+                evaluator.beginQuery(wallMicros + query.correctionMicros(), query.deadlineNanos());
+            }
             switch (query.query()) {
                 case GroupQuery.Application(Bytes own) -> askMachine(own, state);
                 case RecordedQuery recorded -> askMachine(recorded.encode(), state);
@@ -183,6 +205,9 @@ final class QueryRunner {
                 case GroupQuery.Malformed malformed ->
                         refuse(query, Code.INVALID, malformed.cause());
             }
+        } catch (CallDetached detached) {
+            postDetached(state, detached.answer());
+            throw detached;
         } catch (NotYet _) {
             return false;
         } catch (GoneBack back) {
@@ -228,19 +253,30 @@ final class QueryRunner {
 
     private void post(LaneState state, Bytes answer) {
         Query query = state.query();
-        OpenMachine open = state.open();
         completions.post(
-                state.isNewer()
+                state.newer() != null
                         ? new NodeInput.Answered(
                                 query.requestId(),
                                 query.group(),
                                 answer,
-                                open.applied(),
-                                open.appliedMicros())
+                                state.newer(),
+                                state.context().appliedMicros())
                         : new NodeInput.Answered(query.requestId(), query.group(), answer));
     }
 
-    private record LaneState(OpenMachine open, Query query, QueryContext context, boolean isNewer)
+    /// Runs beside the lane, on the thread that has left it.
+    private void postDetached(LaneState state, @Nullable Bytes answer) {
+        if (answer == null) {
+            completions.post(new NodeInput.QueryDetached(state.query().requestId()));
+        } else {
+            boolean isOfView = state.query().query() instanceof ViewRequest.Read;
+            post(state, isOfView ? MachineViews.found(List.of(answer)) : answer);
+        }
+    }
+
+    /// @param newer the last applied entry, if the query does not name it
+    private record LaneState(
+            OpenMachine open, Query query, QueryContext context, @Nullable LogPosition newer)
             implements GroupState {
         @Override
         public StateMachine machine() {

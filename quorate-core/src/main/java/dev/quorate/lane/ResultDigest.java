@@ -110,6 +110,7 @@ final class ResultDigest {
             case EntryResult.Moved _ -> 2;
             case EntryResult.Refused _ -> 3;
             case EntryResult.Locked _ -> 4;
+            case EntryResult.Stale _ -> 5;
         };
     }
 

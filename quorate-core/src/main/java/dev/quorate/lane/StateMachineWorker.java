@@ -19,6 +19,8 @@ import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeEffect.Restore;
 import dev.quorate.core.NodeEffect.TakeSnapshot;
 import dev.quorate.core.NodeInput;
+import dev.quorate.effect.EvaluationBatch;
+import dev.quorate.effect.Evaluator;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.read.HeldViews;
 import dev.quorate.types.GroupId;
@@ -51,7 +53,9 @@ import org.jspecify.annotations.Nullable;
 public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private static final int COALESCED_MAX = 64;
     private static final long FULL_RETRY_NANOS = 200_000_000;
+    private static final long DETACHED_POLL_NANOS = 5_000_000;
 
+    private final MachineWorkers node;
     private final StateMachineFactory factory;
     private final BiConsumer<GroupId, StateMachine> onOpen;
     private final SnapshotExchange snapshots;
@@ -81,12 +85,15 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private long nowNanos;
     // whether entries were applied since the last flush was prepared
     private boolean hasApplied;
+    // of the open machine; a worker with an evaluator serves one group
+    private volatile @Nullable Evaluator evaluator;
     private volatile String trouble = "";
     private volatile boolean hasUnshardedMachine;
 
     /// @param leadNanos how long before each flush the machines are prepared for it
     StateMachineWorker(
             MachineWorkers node, long flushEveryNanos, long firstFlushNanos, long leadNanos) {
+        this.node = node;
         factory = node.factory;
         onOpen = node.opened;
         snapshots = node.snapshots;
@@ -116,6 +123,10 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     public long process(Moment now, Queue<ForStateMachine> queue) {
         wallMicros = now.wallMicros();
         nowNanos = now.nanos();
+        Evaluator detaching = evaluator;
+        if (detaching != null) {
+            detaching.resume(now.nanos());
+        }
         inspections.at(now);
         if (full.isEmpty()) {
             retryAtNanos = now.nanos() + FULL_RETRY_NANOS;
@@ -128,7 +139,8 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         if (effect != null) {
             execute(effect, queue);
         }
-        long flushNanos = flushIfDue(now);
+        long pollNanos = evaluator == null ? Long.MAX_VALUE : evaluate();
+        long flushNanos = Math.min(pollNanos, flushIfDue(now));
         long waitNanos = Math.min(flushNanos, queries.repeat(now, machines::get));
         if (!closing.isEmpty()) {
             waitNanos = Math.min(waitNanos, ClosingMachines.POLL_NANOS);
@@ -138,10 +150,62 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         return waitNanos;
     }
 
+    /// Runs messages and timers, and lets reads that wait for a detached call try again.
+    ///
+    /// @return nanoseconds until the next call is due
+    private long evaluate() {
+        for (Map.Entry<GroupId, OpenMachine> one : machines.entrySet()) {
+            GroupId group = one.getKey();
+            OpenMachine open = one.getValue();
+            Evaluator own = open.evaluator();
+            if (own != null && own.isBusy()) {
+                if (own.hasDetachedCalls()) {
+                    queries.changed(group);
+                }
+                if (!open.isUnfinished()) {
+                    code.run(
+                            OpenMachine.PLACE,
+                            () -> open.evaluate(nowNanos, completions),
+                            failure -> evaluationFailed(group, failure));
+                }
+                return own.hasDetachedCalls() ? DETACHED_POLL_NANOS : Long.MAX_VALUE;
+            }
+        }
+        return Long.MAX_VALUE;
+    }
+
+    /// The failures of handlers are results; this one is the engine's.
+    private void evaluationFailed(GroupId group, Throwable failure) {
+        if (failure instanceof GoneBack back) {
+            reopen(group, back);
+        } else {
+            fail(group, failure, new NodeInput.ApplyFailed(group, cause(failure)));
+        }
+    }
+
+    @Override
+    public boolean detachCall() {
+        Evaluator running = evaluator;
+        return running != null && running.detachCall();
+    }
+
     @Override
     public void close(Moment now) {
         closing.advance(this::execute); // the queries of the node have ended
         flush(dirty(), OpenMachine::flush);
+        if (node.savesAtStop) {
+            machines.forEach((group, open) ->
+                    code.run(
+                            OpenMachine.PLACE,
+                            open::saveNow,
+                            failure ->
+                                    log.warn(
+                                            "State of "
+                                                    + group
+                                                    + " is not saved, so the next start applies its"
+                                                    + " log again",
+                                            failure)));
+        }
         machines.forEach(this::close);
         machines.clear();
     }
@@ -173,6 +237,13 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             case Open open -> open(open);
             case Apply apply -> apply(apply, queue);
             case Query query -> query(query);
+            case NodeEffect.Evaluate(GroupId group, EvaluationBatch batch) -> {
+                // otherwise the core learns that the machine is closed, and routes the requests
+                // again
+                if (machines.containsKey(group)) {
+                    opened(group).submit(batch);
+                }
+            }
             case CopyShard copy -> copy(copy);
             case NodeEffect.Inspect request ->
                     inspections.inspect(request, machines.get(request.group()));
@@ -345,6 +416,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         }
         created.logTo(code.in(group));
         onOpen.accept(group, created);
+        evaluator = created instanceof Evaluator.Source source ? source.evaluator() : null;
         if (!(created instanceof ShardedStateMachine)) {
             hasUnshardedMachine = true;
         }

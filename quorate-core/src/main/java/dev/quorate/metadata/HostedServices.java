@@ -30,6 +30,13 @@ public record HostedServices(MetadataView view) {
                 .toList();
     }
 
+    /// Whether some node has announced this service or entity type.
+    public boolean isHostedAnywhere(String service) {
+        return members()
+                .map(this::listOf)
+                .anyMatch(hosted -> hosted != null && hosted.contains(service));
+    }
+
     /// Whether some node has announced a service or an entity type.
     public boolean hasAny() {
         return members().map(this::listOf).anyMatch(hosted -> hosted != null && !hosted.isEmpty());

@@ -104,7 +104,7 @@ public record ServiceVersions(MetadataView view) {
     }
 
     /// Conditional, so that a late entry does not bring an older value back.
-    MetadataEntry replacement(RegistryKey key, Bytes content) {
+    public MetadataEntry replacement(RegistryKey key, Bytes content) {
         RegistryValue before = view.registry().value(key);
         return new RegistryChange.Put(
                 key,

@@ -68,7 +68,8 @@ final class LeaderProtocol {
         long requestId = propose.requestId();
         if (leader.handover() != null) {
             out.emit(new Rejected(requestId, Reason.NOT_LEADER, config.self()));
-        } else if (log.bytesAfter(replica.commitIndex()) > config.limits().uncommittedBytes()) {
+        } else if (!propose.isContinuation()
+                && log.bytesAfter(replica.commitIndex()) > config.limits().uncommittedBytes()) {
             out.emit(new Rejected(requestId, Reason.OVERLOADED, config.self()));
         } else {
             long index = append(now, propose.kind(), propose.command(), propose.afterMicros());

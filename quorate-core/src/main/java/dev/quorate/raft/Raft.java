@@ -110,6 +110,11 @@ public final class Raft {
         return replica.log().last();
     }
 
+    /// The log time of an entry that is appended now.
+    public long nextStampMicros(Moment now) {
+        return replica.nextStampMicros(now);
+    }
+
     /// The configuration in force: the latest in the log, committed or not (thesis §4.1).
     public Configuration configuration() {
         return replica.configuration();

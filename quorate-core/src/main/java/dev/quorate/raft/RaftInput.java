@@ -19,8 +19,20 @@ public sealed interface RaftInput {
     /// @param kind [Entry.Kind#COMMAND] or [Entry.Kind#SESSION_COMMAND]
     /// @param afterMicros log time after which the entry must lie, whatever the leader's clock
     ///   says; 0 for any
-    record Propose(long requestId, Entry.Kind kind, Bytes command, long afterMicros)
+    /// @param isContinuation whether it completes the entry before it, so that no limit on
+    ///   uncommitted entries may separate them
+    record Propose(
+            long requestId,
+            Entry.Kind kind,
+            Bytes command,
+            long afterMicros,
+            boolean isContinuation)
             implements RaftInput {
+        /// Proposes a command that is complete.
+        public Propose(long requestId, Entry.Kind kind, Bytes command, long afterMicros) {
+            this(requestId, kind, command, afterMicros, /* isContinuation= */ false);
+        }
+
         /// Proposes a command at any log time.
         public Propose(long requestId, Entry.Kind kind, Bytes command) {
             this(requestId, kind, command, 0);

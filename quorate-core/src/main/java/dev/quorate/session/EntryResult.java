@@ -28,6 +28,10 @@ public sealed interface EntryResult {
     /// leader appends it again when they are free.
     record Locked(SlotSet slots) implements EntryResult {}
 
+    /// The entry was not applied, because it is an effect that rests on other rows than the present
+    /// ones, or a message whose effect is needed. The leader runs the message again.
+    record Stale() implements EntryResult {}
+
     /// The entry was not applied and never will be.
     record Refused(Outcome.Code code, String sentence) implements EntryResult {}
 }

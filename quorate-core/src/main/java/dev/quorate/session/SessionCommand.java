@@ -7,10 +7,13 @@ import java.nio.ByteOrder;
 
 /// A session write: the payload of a session entry in the log.
 public record SessionCommand(SessionKey key, Bytes command) {
+    /// The position of the command in the encoded form.
+    public static final int COMMAND_OFFSET = 1 + SessionKey.BYTES;
+
     /// Encodes, in little-endian order: format 1, the key, the command.
     public Bytes encode() {
         ByteBuffer out =
-                ByteBuffer.allocate(1 + SessionKey.BYTES + command.length())
+                ByteBuffer.allocate(COMMAND_OFFSET + command.length())
                         .order(ByteOrder.LITTLE_ENDIAN);
         out.put((byte) Prefixes.OfEntry.SESSION_WRITE.code());
         key.writeTo(out);
@@ -26,7 +29,7 @@ public record SessionCommand(SessionKey key, Bytes command) {
     }
 
     static SessionKey keyOf(Bytes encoded) {
-        if (encoded.length() < 1 + SessionKey.BYTES
+        if (encoded.length() < COMMAND_OFFSET
                 || encoded.at(0) != Prefixes.OfEntry.SESSION_WRITE.code()) {
             throw new IllegalArgumentException("not a session write");
         }
@@ -34,7 +37,7 @@ public record SessionCommand(SessionKey key, Bytes command) {
     }
 
     static Bytes commandOf(Bytes encoded) {
-        ByteBuffer in = encoded.asBuffer().position(1 + SessionKey.BYTES);
+        ByteBuffer in = encoded.asBuffer().position(COMMAND_OFFSET);
         return Bytes.read(in, in.remaining());
     }
 }

@@ -192,6 +192,11 @@ public final class SessionTable {
         put(key, null);
     }
 
+    /// Removes a write that was begun, and not applied after all.
+    void cancel(SessionKey key) {
+        delete(key);
+    }
+
     /// Stores the result of the write.
     public void finish(SessionKey key, Bytes result) {
         Row row = find(key);

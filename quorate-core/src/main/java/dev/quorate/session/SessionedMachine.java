@@ -7,6 +7,8 @@ import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.effect.EffectCommands;
+import dev.quorate.effect.Evaluator;
 import dev.quorate.raft.Entry;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
@@ -47,6 +49,7 @@ public final class SessionedMachine {
     private static final EntryResult DROPPED = new EntryResult.Value(Bytes.EMPTY);
 
     private final StateMachine machine;
+    private final boolean hasEffects;
     private Observer observer = (_, _, _) -> {};
     private SessionTable sessions;
     private ShardTable shards;
@@ -67,6 +70,7 @@ public final class SessionedMachine {
     /// Wraps an open machine.
     public SessionedMachine(StateMachine machine) {
         this.machine = machine;
+        hasEffects = machine instanceof Evaluator.Source source && source.evaluator() != null;
         this.appliedIndex = machine.durableApplied();
         loadTables();
     }
@@ -120,6 +124,11 @@ public final class SessionedMachine {
     /// instance has applied every entry itself.
     public long lastMoveIndex() {
         return Math.max(appliedIndex, movedIndex);
+    }
+
+    /// Whether a session write was applied, and its result is kept.
+    public boolean isApplied(SessionKey key) {
+        return sessions.contains(key);
     }
 
     /// The results of session writes to a vShard.
@@ -200,7 +209,7 @@ public final class SessionedMachine {
         for (int first = taken; taken < entries.size(); taken++) {
             Entry entry = entries.get(taken);
             boolean isAlone = entry.index() > appliedIndex && isAlone(entry, contents[taken]);
-            if (isAlone && taken > first) {
+            if ((isAlone && taken > first) || mayRepeatStale(contents[taken], batch)) {
                 return batch;
             }
             take(entry, contents[taken], batch);
@@ -210,6 +219,13 @@ public final class SessionedMachine {
             }
         }
         return batch;
+    }
+
+    /// Whether a write repeats one of the batch, which may turn out to be stale (rule E5).
+    private boolean mayRepeatStale(@Nullable GroupEntry content, Batch batch) {
+        return hasEffects
+                && content instanceof GroupEntry.SessionWrite write
+                && batch.slots.containsKey(Batch.identity(write.key()));
     }
 
     private boolean isAlone(Entry entry, @Nullable GroupEntry content) {
@@ -536,6 +552,12 @@ public final class SessionedMachine {
                 return source.known().get();
             }
             Bytes result = answers.get(source.slot());
+            if (EffectCommands.isStale(result)) {
+                if (source.first() != null) {
+                    sessions.cancel(source.first());
+                }
+                return new EntryResult.Stale();
+            }
             if (source.again() != null) {
                 return new EntryResult.Repeated(result);
             }

@@ -77,6 +77,12 @@ public final class LockGate<T> {
 
         /// When this leader first saw a grant.
         long sinceNanos(Grant grant);
+
+        /// The slots of writes that have passed the gate, but are appended only after their
+        /// handlers have run. Transactions would otherwise starve them (rule E7).
+        default SlotSet reserved() {
+            return SlotSet.NONE;
+        }
     }
 
     private record Waiter<T>(T request, Need need, long arrival, long sinceNanos) {}
@@ -193,6 +199,7 @@ public final class LockGate<T> {
         }
         SlotSet written = SlotSet.of(writes.keySet().stream().mapToInt(slot -> slot).toArray());
         WantedLocks wanted = new WantedLocks();
+        SlotSet reserved = listener.reserved();
         for (Waiter<T> waiter : List.copyOf(byAge)) {
             Need need = waiter.need();
             boolean isRepeated = need.lock() != null && table.grantedTo(need.lock()) != null;
@@ -203,7 +210,8 @@ public final class LockGate<T> {
                 waitAside(need, listener, nowNanos);
             } else if (isRepeated
                     || (isFree(need, awaited(need, written), listener)
-                            && !wanted.conflicts(need.locks()))) {
+                            && !wanted.conflicts(need.locks())
+                            && !need.slots().intersects(reserved))) {
                 pass(waiter.request(), listener);
             } else {
                 wanted.add(need.locks());

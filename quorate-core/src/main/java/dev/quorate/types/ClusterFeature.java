@@ -141,7 +141,11 @@ public enum ClusterFeature {
     COLUMN_BOUNDS(ClusterVersion.V6),
     /// States of services whose maps have keys with half of a surrogate pair. Before, they cannot
     /// be saved.
-    ANY_TEXT_IN_STATES(ClusterVersion.V6);
+    ANY_TEXT_IN_STATES(ClusterVersion.V6),
+    /// Handlers of entities that run only on the leader, timers that are retried, and stored shapes
+    /// of programs. Before, every replica runs the handlers, which must be deterministic and never
+    /// change.
+    ENTITY_EFFECTS(ClusterVersion.V6);
 
     private final int since;
 

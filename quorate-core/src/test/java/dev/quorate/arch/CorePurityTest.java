@@ -39,6 +39,7 @@ class CorePurityTest {
             relay:
             api: boundary
             service: api boundary
+            effect: api
             metadata: api
             shard: api
             transaction: api
@@ -49,12 +50,12 @@ class CorePurityTest {
             enrolment: api metadata placement
             coordination: api metadata
             feed: metadata
-            session: api check raft read shard transaction
+            session: api check effect raft read shard transaction
             gather: api query service
             wire: api check metadata placement raft swim transaction
-            core: api check metadata placement raft read session shard swim transaction wire
+            core: api check effect metadata placement raft read session shard swim transaction wire
             backup: api metadata read session shard
-            lane: api backup boundary check core gather query raft read session shard transaction
+            lane: api backup boundary check core effect gather query raft read session shard transaction
             recovery: api backup core metadata raft session shard transaction
             """;
 

@@ -12,6 +12,7 @@ import dev.quorate.kv.machine.RowHost;
 import dev.quorate.kv.machine.RowStorage;
 import dev.quorate.kv.machine.StoppedRows;
 import dev.quorate.node.call.EntityHost;
+import dev.quorate.node.call.HandlerContext;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
@@ -22,8 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +45,11 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
     private final SortedMap<String, EntityType> types;
     private final @Nullable RowHost store;
 
-    private Entities(SortedMap<String, EntityType> types, @Nullable RowHost store) {
+    private final Set<String> retired;
+
+    private Entities(
+            SortedMap<String, EntityType> types, @Nullable RowHost store, Set<String> retired) {
+        this.retired = retired;
         this.types = types;
         this.store = store;
     }
@@ -55,7 +62,7 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
                 throw new IllegalArgumentException("there are two entities " + entity.name());
             }
         }
-        return new Entities(Collections.unmodifiableSortedMap(types), null);
+        return new Entities(Collections.unmodifiableSortedMap(types), null, Set.of());
     }
 
     /// Hosts the Redis store, too. Both use its engine, and neither sees the keys of the other.
@@ -68,7 +75,19 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
                     "entities can share a node only with KvStateMachines: host a service through a"
                             + " ServiceAdapter, and tables or other machines in another cluster");
         }
-        return new Entities(types, rows);
+        return new Entities(types, rows, retired);
+    }
+
+    /// States that a type of an earlier program was removed on purpose. Its entities stay until
+    /// `quorate entity TYPE --delete-all` removes them.
+    public Entities retire(String type) {
+        if (types.containsKey(type)) {
+            throw new IllegalArgumentException(
+                    "entity " + type + " is hosted, and cannot be retired");
+        }
+        Set<String> all = new TreeSet<>(retired);
+        all.add(type);
+        return new Entities(types, store, Set.copyOf(all));
     }
 
     /// The entities of stopped nodes, for a recovery from Java. Their rows must be in `data` of
@@ -81,7 +100,7 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
     ///
     /// @hidden
     public HostedEntities inMemory() {
-        return new HostedEntities(types, store, () -> RowStorage.of(new MemoryEngine()));
+        return new HostedEntities(types, retired, store, () -> RowStorage.of(new MemoryEngine()));
     }
 
     /// @hidden
@@ -97,7 +116,9 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
                             + " Back up the cluster with its former program, and restore that into"
                             + " a new one that hosts a ServiceAdapter.");
         }
-        return new HostedEntities(types, store, () -> storage(config));
+        HostedEntities host = new HostedEntities(types, retired, store, () -> storage(config));
+        host.runIn(HandlerContext.STARTING);
+        return host;
     }
 
     private static boolean hasFile(Path directory, String suffix) {

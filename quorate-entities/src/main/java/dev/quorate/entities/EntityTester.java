@@ -1,6 +1,10 @@
 package dev.quorate.entities;
 
 import dev.quorate.api.StateMachine;
+import dev.quorate.effect.EffectCommands;
+import dev.quorate.effect.Evaluation;
+import dev.quorate.effect.EvaluationBatch;
+import dev.quorate.effect.Evaluator;
 import dev.quorate.entities.machine.EntityMachine;
 import dev.quorate.entities.machine.HostedEntities;
 import dev.quorate.entity.Entity;
@@ -9,6 +13,7 @@ import dev.quorate.entity.EntityView;
 import dev.quorate.entity.LogTime;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.message.Message;
+import dev.quorate.node.RejectedException;
 import dev.quorate.node.call.EntityCall;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -44,6 +49,7 @@ public final class EntityTester<S> {
         host = Entities.of(type).inMemory();
         machine = host.open(new GroupId(1));
         machine.logTo((_, cause) -> failures.add(cause));
+        var _ = apply(EffectCommands.MARKER, micros);
     }
 
     /// Begins without entities, at the start of the year 2030.
@@ -63,14 +69,16 @@ public final class EntityTester<S> {
         EntityResult result =
                 EntityResult.decode(
                         call.handler().isWrite()
-                                ? apply(request, micros + 1)
+                                ? evaluate(request, micros + 1)
                                 : machine.query(
                                         request,
                                         new StateMachine.QueryContext(
                                                 index, micros, micros, Long.MAX_VALUE)));
         if (result instanceof EntityResult.Failed(EntityException error) && !failures.isEmpty()) {
             throw new EntityException(
-                    error.kind(), String.valueOf(error.getMessage()), failures.getLast());
+                    error.kind(),
+                    String.valueOf(error.getMessage()),
+                    failures.getLast().getCause());
         }
         return call.reply(result);
     }
@@ -88,8 +96,8 @@ public final class EntityTester<S> {
 
     /// Lets time pass, and fires each timer at its time.
     ///
-    /// @throws EntityException if the handler of a timer has thrown, which a node reports in
-    ///   `health`
+    /// @throws EntityException if the handler of a timer has thrown. The timer is retried, as on a
+    ///   node, which reports it in `health`
     public void advance(Duration duration) {
         if (duration.isNegative()) {
             throw new IllegalArgumentException("time cannot go back: " + duration);
@@ -97,15 +105,54 @@ public final class EntityTester<S> {
         long endMicros = LogTime.micros(time().plus(duration));
         failures.clear();
         while (machine.tickAtMicros() <= endMicros) {
-            apply(Bytes.EMPTY, Math.max(micros + 1, machine.tickAtMicros()));
+            var _ = evaluate(null, Math.max(micros + 1, machine.tickAtMicros()));
         }
         micros = Math.max(micros, endMicros);
         if (!failures.isEmpty()) {
             throw new EntityException(
                     EntityException.Kind.HANDLER_FAILED,
-                    "a timer was dropped: " + failures.getFirst().getMessage(),
+                    "a timer has failed: " + failures.getFirst().getMessage(),
                     failures.getFirst());
         }
+    }
+
+    /// Does what a leader does.
+    ///
+    /// @param message null to fire the timers
+    /// @return the result of the message
+    private Bytes evaluate(@Nullable Bytes message, long stampMicros) {
+        List<EvaluationBatch.Input> inputs =
+                message == null
+                        ? List.of()
+                        : List.of(
+                                new EvaluationBatch.Input(1, Bytes.EMPTY, message, Long.MAX_VALUE));
+        Evaluator evaluator = machine.evaluator();
+        evaluator.submit(
+                new EvaluationBatch(1, stampMicros, List.of(), inputs, message == null, null));
+        Bytes result = Bytes.EMPTY;
+        while (evaluator.isBusy()) {
+            for (Evaluation evaluation : evaluator.run(0, _ -> false)) {
+                switch (evaluation) {
+                    case Evaluation.Effect effect -> {
+                        effect.parts().forEach(part -> apply(part, micros + 1));
+                        result =
+                                apply(
+                                        effect.command(),
+                                        Math.max(micros + 1, effect.revision().micros()));
+                    }
+                    case Evaluation.TimersEnded(boolean needsTick) -> {
+                        if (needsTick) {
+                            var _ = apply(Bytes.EMPTY, micros + 1);
+                        }
+                    }
+                    case Evaluation.Rejected rejected ->
+                            throw new RejectedException(rejected.outcome());
+                    case Evaluation.Skipped _ ->
+                            throw new IllegalStateException("a tester has no locks");
+                }
+            }
+        }
+        return result;
     }
 
     private Bytes apply(Bytes command, long stampMicros) {

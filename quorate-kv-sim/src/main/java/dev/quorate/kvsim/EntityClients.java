@@ -1,10 +1,12 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.effect.Revision;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityEvent;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityHandle;
 import dev.quorate.entity.LogTime;
+import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.kvsim.EntitySimulation.Client;
 import dev.quorate.kvsim.ScriptedEntity.Ending;
 import dev.quorate.kvsim.ScriptedEntity.Instruction;
@@ -17,12 +19,15 @@ import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -54,26 +59,64 @@ final class EntityClients {
     /// Whether a recovery runs the handlers on scratch copies.
     boolean isReplaying;
 
-    EntityClients(SimCluster cluster) {
+    private final boolean hasEffects;
+
+    // runs on leaders, of which some count: by key, and by reply or time
+    private final Map<Map.Entry<String, Seen>, Run> evaluatedWrites = new HashMap<>();
+    private final Map<Map.Entry<String, Long>, Long> evaluatedTimers = new HashMap<>();
+
+    /// @param build of all nodes
+    EntityClients(SimCluster cluster, int build) {
+        hasEffects = ClusterFeature.ENTITY_EFFECTS.isIn(build);
         this.cluster = cluster;
         random = cluster.random();
         KEYS.forEach(key -> histories.put(key, new EntityHistory(cluster, key)));
+        histories.values().forEach(history -> history.dropsTimers = !hasEffects);
         // bodies have threads of their own, and may be discarded
         Thread replicas = Thread.currentThread();
         type =
                 ScriptedEntity.type(this::execute)
                         .onTimer(entity -> {
-                            if (replicas.equals(Thread.currentThread()) && !isReplaying) {
-                                history(entity.key())
-                                        .fired(entity.get().due(), LogTime.micros(entity.time()));
+                            long micros = LogTime.micros(entity.time());
+                            if (replicas.equals(Thread.currentThread()) && hasEffects) {
+                                evaluatedTimers.put(
+                                        Map.entry(entity.key(), micros), entity.get().due());
+                            } else if (replicas.equals(Thread.currentThread()) && !isReplaying) {
+                                history(entity.key()).fired(entity.get().due(), micros);
                             }
-                            ScriptedEntity.fire(entity);
+                            ScriptedEntity.fire(entity, !hasEffects);
                         });
+    }
+
+    /// See [SimEntities.EffectObserver].
+    void applied(Revision revision, long stampMicros, Bytes result) {
+        long micros = revision.micros();
+        for (String key : KEYS) {
+            if (KeySlot.of(Bytes.utf8(key).toByteArray()) == revision.slot()) {
+                history(key).committed(micros, stampMicros);
+                Long due = evaluatedTimers.get(Map.entry(key, micros));
+                if (result.isEmpty() && due != null && !isReplaying) {
+                    history(key).fired(due, micros);
+                }
+                if (isReplaying
+                        && !result.isEmpty()
+                        && EntityResult.decode(result) instanceof EntityResult.Value(Bytes reply)) {
+                    Seen seen =
+                            Objects.requireNonNull(type.type().handlers().get("Run"))
+                                    .replies()
+                                    .decode(reply);
+                    Optional.ofNullable(evaluatedWrites.get(Map.entry(key, seen)))
+                            .ifPresent(run -> history(key).replayed(run, seen));
+                }
+            }
+        }
     }
 
     private Seen execute(EntityHandle<ScriptedEntity.Value> entity, Run run) {
         Seen seen = ScriptedEntity.run(entity, run);
-        if (isReplaying) {
+        if (hasEffects) {
+            evaluatedWrites.put(Map.entry(entity.key(), seen), run);
+        } else if (isReplaying) {
             history(entity.key()).replayed(run, seen);
         }
         return seen;
@@ -296,7 +339,7 @@ final class EntityClients {
 
     void checkRestored(Client client, long micros) {
         Map<String, Seen> all = each(key -> client.ask(type, key, LOOK));
-        all.forEach((key, seen) -> history(key).checkMoment(seen, micros, 0));
+        all.forEach((key, seen) -> history(key).checkRestored(seen, micros));
         requireTotal("a restore", all);
     }
 }

@@ -22,6 +22,9 @@ final class EntityHistory {
     private final List<Observed> reads = new ArrayList<>();
     private final Map<Long, Long> firings = new HashMap<>();
 
+    /// By the time of an effect, that of its entry. Before the marker they are equal.
+    private final Map<Long, Long> entryMicros = new HashMap<>();
+
     /// The times of the writes that a recovery may have lost.
     private final TreeSet<Long> doubtful = new TreeSet<>();
 
@@ -32,6 +35,9 @@ final class EntityHistory {
     private record Executed(Run run, Seen seen, boolean isAlone) {}
 
     private record Observed(Seen seen, long acknowledgedMicros) {}
+
+    /// Whether timers that throw are dropped. Otherwise none throws.
+    boolean dropsTimers;
 
     EntityHistory(SimCluster cluster, String key) {
         this.cluster = cluster;
@@ -52,6 +58,15 @@ final class EntityHistory {
 
     void refused(Run run, Seen seen) {
         refusals.add(new Executed(run, seen, /* isAlone= */ true));
+    }
+
+    /// An effect of this entity's slot was applied.
+    void committed(long micros, long stampMicros) {
+        entryMicros.put(micros, stampMicros);
+    }
+
+    private long committedMicros(long micros) {
+        return entryMicros.getOrDefault(micros, micros);
     }
 
     long lastWriteMicros() {
@@ -77,12 +92,14 @@ final class EntityHistory {
     /// A recovery promises only what happened up to a time. A timer whose firing is lost fires
     /// again.
     void recovered(long certainMicros) {
-        doubtful.addAll(writes.tailMap(certainMicros, false).keySet());
+        writes.keySet().stream()
+                .filter(time -> committedMicros(time) > certainMicros)
+                .forEach(doubtful::add);
         // a script that misuses its handle has the time 0
-        replayed.headMap(certainMicros, true).clear();
-        refusals.removeIf(one -> one.seen().micros() > certainMicros);
+        replayed.keySet().removeIf(time -> committedMicros(time) <= certainMicros);
+        refusals.removeIf(one -> committedMicros(one.seen().micros()) > certainMicros);
         reads.removeIf(one -> one.seen().micros() > certainMicros);
-        firings.values().removeIf(micros -> micros > certainMicros);
+        firings.values().removeIf(micros -> committedMicros(micros) > certainMicros);
     }
 
     /// Finds what a recovery has kept: the first of the doubtful writes, and the first of those
@@ -101,7 +118,7 @@ final class EntityHistory {
                 replayed.values().stream()
                         .limit(added)
                         .forEach(one -> kept.put(one.seen().micros(), one));
-                EntityModel model = new EntityModel();
+                EntityModel model = new EntityModel(dropsTimers);
                 if (kept.values().stream()
                         .allMatch(one ->
                                 one.seen()
@@ -121,7 +138,7 @@ final class EntityHistory {
 
     /// The model after the writes up to a time.
     EntityModel until(long micros) {
-        EntityModel model = new EntityModel();
+        EntityModel model = new EntityModel(dropsTimers);
         writes.headMap(micros, true)
                 .forEach((time, write) ->
                         requireEqual(write, model.apply(write.run().steps(), time)));
@@ -149,8 +166,9 @@ final class EntityHistory {
                 requireEqual(
                         one,
                         until(one.seen().micros()).apply(one.run().steps(), one.seen().micros())));
-        reads.forEach(
-                read -> checkMoment(read.seen(), read.seen().micros(), read.acknowledgedMicros()));
+        // a read gets the present time, which a write that is under way may precede
+        reads.forEach(read ->
+                checkMoment(read.seen(), read.seen().micros(), read.acknowledgedMicros(), 0));
         firings.forEach((due, micros) ->
                 require(
                         micros >= due,
@@ -160,7 +178,7 @@ final class EntityHistory {
     /// The events that a watch from the start gets: the reply of each write, and `timer`.
     List<Object> events() {
         List<Object> events = new ArrayList<>();
-        EntityModel model = new EntityModel();
+        EntityModel model = new EntityModel(dropsTimers);
         LongConsumer timer =
                 micros -> {
                     int before = model.timerEvents;
@@ -176,15 +194,20 @@ final class EntityHistory {
         return events;
     }
 
-    /// Checks a read or a restore of a moment. It may lack only transactions that were not
-    /// acknowledged.
-    void checkMoment(Seen seen, long micros, long acknowledgedMicros) {
+    /// Checks a restore of a moment. It may lack only transactions, and later entries.
+    void checkRestored(Seen seen, long micros) {
+        checkMoment(seen, micros, 0, micros);
+    }
+
+    /// @param appliedMicros log time up to which it has all writes outside of transactions
+    private void checkMoment(Seen seen, long micros, long acknowledgedMicros, long appliedMicros) {
         for (Executed write : writes.headMap(micros, true).descendingMap().values()) {
             if (fits(seen, write.seen().micros())) {
                 return;
             }
             require(
-                    !write.isAlone() && write.seen().micros() > acknowledgedMicros,
+                    (!write.isAlone() || committedMicros(write.seen().micros()) > appliedMicros)
+                            && write.seen().micros() > acknowledgedMicros,
                     () -> "at " + micros + " it is " + seen + ", but there was " + write);
         }
         require(fits(seen, 0), () -> "at " + micros + " it is " + seen);

@@ -40,7 +40,7 @@ public enum EntityScenario implements CountingScenario {
     /// Nodes are upgraded to a newer program, and rolled back.
     ENTITIES_ROLLOUT,
 
-    /// A majority is lost, and `quorate recover` replays the handlers on survivors that may lag.
+    /// A majority is lost, and `quorate recover` replays the logs of survivors that may lag.
     ///
     /// Each entity must have the writes that the report promises. Without the application's
     /// classes, the recovery must make the same repairs or refuse.
@@ -61,7 +61,8 @@ public enum EntityScenario implements CountingScenario {
 
     @Override
     public Map<String, Integer> playCounting(SimCluster cluster) {
-        EntityClients clients = new EntityClients(cluster);
+        int build = cluster.drawBuild(ClusterVersion.V5);
+        EntityClients clients = new EntityClients(cluster, build);
         Entities after = Entities.of(clients.type, EvolvingEntity.NEW);
         SimEntities program =
                 new SimEntities(
@@ -70,7 +71,8 @@ public enum EntityScenario implements CountingScenario {
                                 ? Entities.of(clients.type, EvolvingEntity.OLD)
                                 : after,
                         after);
-        program.build = cluster.drawBuild(ClusterVersion.V5);
+        program.build = build;
+        program.effects = clients::applied;
         try {
             if (this == ENTITIES_RECOVER) {
                 recover(program, clients);

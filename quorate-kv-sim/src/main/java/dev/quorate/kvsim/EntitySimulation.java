@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// The seed decides everything: a failure names it, and the system property `quorate.seed` runs it
-/// alone. All replicas must get equal results and rows, which finds handlers that use a clock or
-/// random numbers.
+/// alone. Handlers run several times, as on real nodes, so this finds those that act on anything
+/// but their entity. All replicas must get equal rows.
 public final class EntitySimulation {
     private static final String SEED = "quorate.seed";
 

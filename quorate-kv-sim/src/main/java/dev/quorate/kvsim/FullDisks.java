@@ -366,7 +366,8 @@ final class FullDisks extends PlainPortStore {
                         HostFacts.NONE,
                         List.of(),
                         List.of(),
-                        List.of());
+                        List.of(),
+                        /* handlers= */ null);
         if (ProblemRules.of(view(), List.of(report), Instant.EPOCH).stream()
                 .noneMatch(problem -> problem.kind() == Problem.Kind.DISK_FULL)) {
             throw cluster.unsafe("no problem names the full disk of " + node);

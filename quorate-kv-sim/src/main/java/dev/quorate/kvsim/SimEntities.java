@@ -4,6 +4,9 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateScan;
 import dev.quorate.api.Viewable;
+import dev.quorate.effect.EffectCommands;
+import dev.quorate.effect.Evaluator;
+import dev.quorate.effect.Revision;
 import dev.quorate.entities.Entities;
 import dev.quorate.entities.machine.EntityMachine;
 import dev.quorate.entities.machine.FrozenEntities;
@@ -12,8 +15,11 @@ import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.gather.QueryLimits;
+import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.message.Refusal;
 import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.NodeInfo;
+import dev.quorate.metadata.WireRange;
 import dev.quorate.node.EntityClient;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.TransactionClient;
@@ -37,6 +43,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -45,6 +52,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Entities on a simulated cluster, with the production clients on each node. Callers are threads
@@ -53,8 +62,26 @@ final class SimEntities extends SimProgram {
     private static final long RETRY_NANOS = 30_000_000;
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
-    private final HostedEntities before;
-    private final HostedEntities after;
+    private final Entities before;
+    private final Entities after;
+    private final HostedEntities latest;
+    private final int partBytes;
+    // of the last start of each node
+    private final Map<NodeId, HostedEntities> hosts = new TreeMap<>();
+    private final Set<NodeId> latestBuilds = new TreeSet<>();
+    private int detachedCalls;
+
+    /// Gives the program of each start, from the one that its node has installed.
+    UnaryOperator<Entities> atStart = program -> program;
+
+    /// Sees each effect that a replica applies.
+    EffectObserver effects = (_, _, _) -> {};
+
+    interface EffectObserver {
+        /// @param result empty for a timer
+        void applied(Revision revision, long stampMicros, Bytes result);
+    }
+
     private final Set<NodeId> upgraded = new TreeSet<>();
     private final StoreMachine.Sizes sizes;
     private final TreeMap<NodeId, Running> ready = new TreeMap<>();
@@ -89,7 +116,8 @@ final class SimEntities extends SimProgram {
             TransactionClient transactions,
             List<CompletableFuture<Boolean>> calls) {}
 
-    private final class Replica extends StoreMachine implements Viewable<FrozenEntities> {
+    private final class Replica extends StoreMachine
+            implements Viewable<FrozenEntities>, Evaluator.Source {
         private final GroupId group;
         private HostedEntities program;
 
@@ -110,15 +138,29 @@ final class SimEntities extends SimProgram {
 
         @Override
         public void openedOn(NodeId node) {
-            if (!program.equals(programOf(node))) {
-                program = programOf(node);
+            HostedEntities running = Objects.requireNonNull(hosts.get(node));
+            if (!program.equals(running)) {
+                program = running;
                 run(program::machine);
             }
         }
 
         @Override
+        public Evaluator evaluator() {
+            return ((EntityMachine) machine()).evaluator();
+        }
+
+        @Override
         public List<Bytes> apply(List<StateMachine.Command> commands) {
             List<Bytes> results = super.apply(commands);
+            for (int i = 0; i < results.size(); i++) {
+                Bytes command = commands.get(i).command();
+                Revision revision =
+                        RowEffect.isCommand(command) ? RowEffect.revisionOf(command) : null;
+                if (revision != null && !EffectCommands.isStale(results.get(i))) {
+                    effects.applied(revision, commands.get(i).stampMicros(), results.get(i));
+                }
+            }
             if (digests != null) {
                 compare(commands.getLast(), digests);
             }
@@ -156,8 +198,10 @@ final class SimEntities extends SimProgram {
     /// @param before the program until a [#rollOut]
     SimEntities(SimCluster cluster, Entities before, Entities after) {
         super(cluster);
-        this.after = after.inMemory();
-        this.before = before.equals(after) ? this.after : before.inMemory();
+        this.before = before;
+        this.after = after;
+        latest = after.inMemory();
+        partBytes = (cluster.random().nextBoolean() ? 200 : RowEffect.PART_BYTES);
         sizes =
                 new StoreMachine.Sizes(
                         random.pick(List.of(1_000, 12_000)), random.pick(List.of(2, 8, 100)));
@@ -182,8 +226,8 @@ final class SimEntities extends SimProgram {
                         + group
                         + " differ"
                         + when
-                        + ": a handler is not deterministic, or two programs store different values"
-                        + " for it; see @Since");
+                        + ": before cluster version 6, handlers must be deterministic, and two"
+                        + " programs must store the same values");
     }
 
     /// Creates and starts the nodes.
@@ -205,10 +249,7 @@ final class SimEntities extends SimProgram {
         cluster.await(
                 "all nodes to be ready",
                 LIMIT,
-                () ->
-                        ready.size() == cluster.config().nodes() - lostNodes
-                                ? ""
-                                : "only " + ready.keySet() + " are");
+                () -> isReady() ? "" : "only " + ready.keySet() + " are");
     }
 
     /// Starts clients and moves, until [#stop].
@@ -266,7 +307,7 @@ final class SimEntities extends SimProgram {
         cluster.storm(0.5);
     }
 
-    private void restart(NodeId node, Runnable install) {
+    void restart(NodeId node, Runnable install) {
         cluster.simulation().crash(node);
         install.run();
         cluster.simulation().restart(node);
@@ -383,8 +424,38 @@ final class SimEntities extends SimProgram {
         return List.copyOf(used);
     }
 
-    private HostedEntities programOf(NodeId node) {
-        return upgraded.contains(node) ? after : before;
+    /// Called by a handler: if it runs on a lane, it is detached, and ends at some later time.
+    void detachHandler() {
+        for (NodeId node : nodes()) {
+            for (StoredMachine machine : cluster.machines(node).values()) {
+                Evaluator evaluator = ((Replica) machine).evaluator();
+                if (IntStream.range(0, 3).anyMatch(_ -> evaluator.detachCall())) {
+                    evaluator.resume(cluster.now(node).nanos());
+                    count("detached calls");
+                    return;
+                }
+            }
+        }
+    }
+
+    /// One in ten exceeds the deadline of its caller.
+    private void endDetachedCall(Runnable step) {
+        detachedCalls++;
+        cluster.after(
+                random.nextLong(random.chance(0.1) ? 8_000_000_000L : 50_000_000L),
+                () -> {
+                    detachedCalls--;
+                    step.run();
+                });
+    }
+
+    void awaitDetachedCalls() {
+        cluster.await("detached handlers", LIMIT, () -> detachedCalls == 0 ? "" : "some run");
+    }
+
+    /// Whether all nodes serve.
+    boolean isReady() {
+        return ready.size() == cluster.config().nodes() - lostNodes;
     }
 
     /// Whether some node still runs the old program.
@@ -394,13 +465,18 @@ final class SimEntities extends SimProgram {
 
     /// The type in the old program; null if it has none.
     @Nullable EntityType oldType(String name) {
-        return before.types().get(name);
+        return before.inMemory().types().get(name);
     }
 
     @Override
     void prepare(StoreProcess process) {
-        HostedEntities program = programOf(process.id);
-        ServiceUpgrade gate = process.node.startServices(++starts, program);
+        Entities installed = upgraded.contains(process.id) ? after : before;
+        HostedEntities program = atStart.apply(installed).inMemory();
+        program.simulate(partBytes, this::endDetachedCall);
+        hosts.put(process.id, program);
+        starts += 10; // the operator of upgrades takes the numbers between
+        ServiceUpgrade gate = process.node.startServices(starts, program);
+        requireAccepted(process, gate);
         TransactionClient transactions = process.node.newTransactionClient(program);
         program.functions()
                 .forEach(
@@ -410,12 +486,39 @@ final class SimEntities extends SimProgram {
         Running running =
                 new Running(
                         process,
-                        program.equals(after),
+                        installed.equals(after),
                         gate,
                         process.node.startEntities(program),
                         transactions,
                         new ArrayList<>());
         register(process, gate, starts, program, () -> ready.put(process.id, running));
+    }
+
+    /// Restarts a node with the latest build of Quorate.
+    void installLatest(NodeId node) {
+        latestBuilds.add(node);
+        cluster.simulation().install(node, ClusterVersion.LATEST);
+    }
+
+    @Override
+    NodeInfo registering(NodeInfo known) {
+        return latestBuilds.contains(known.id())
+                ? known.withWire(new WireRange(known.wire().min(), ClusterVersion.LATEST))
+                : known;
+    }
+
+    private void requireAccepted(StoreProcess process, ServiceUpgrade gate) {
+        process.after(
+                RETRY_NANOS,
+                () -> {
+                    if (!gate.refusal().isEmpty()) {
+                        throw cluster.unsafe(
+                                process.id + " refuses its program: " + gate.refusal());
+                    }
+                    if (!ready.containsKey(process.id)) {
+                        requireAccepted(process, gate);
+                    }
+                });
     }
 
     @Override
@@ -443,7 +546,7 @@ final class SimEntities extends SimProgram {
 
     @Override
     public StoredMachine create(GroupId group) {
-        return new Replica(group, sizes, new SimEngine(), before);
+        return new Replica(group, sizes, new SimEngine(), latest);
     }
 
     @Override
@@ -453,6 +556,6 @@ final class SimEntities extends SimProgram {
 
     @Override
     public int versionOf(Bytes command) {
-        return after.versionOf(command);
+        return latest.versionOf(command);
     }
 }

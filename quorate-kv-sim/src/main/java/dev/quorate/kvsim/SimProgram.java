@@ -197,10 +197,16 @@ abstract class SimProgram implements SimApplication {
                         }
                         cluster.propose(
                                 process.id,
-                                new TopologyChange.Rejoin(known.withIncarnation(bootEpoch)));
+                                new TopologyChange.Rejoin(
+                                        registering(known).withIncarnation(bootEpoch)));
                     }
                     register(process, gate, bootEpoch, machines, whenReady);
                 });
+    }
+
+    /// What a start registers about its node, beside its boot epoch.
+    NodeInfo registering(NodeInfo known) {
+        return known;
     }
 
     /// The queries of a running process; null if it has none.

@@ -35,6 +35,7 @@ public final class StoreSimMain {
                         QueryScenario.values(),
                         GrayScenario.values(),
                         EntityScenario.values(),
+                        EffectScenario.values(),
                         ClientScenario.values())
                 .flatMap(Stream::of)
                 .toList();

@@ -1,13 +1,17 @@
 package dev.quorate.entity;
 
 import com.fasterxml.jackson.databind.Module;
+import dev.quorate.message.Message;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A type of entities: its value, its collections and its handlers. Immutable.
@@ -19,9 +23,10 @@ import org.jspecify.annotations.Nullable;
 ///         .onWrite(Add.class, (counter, add) -> counter.set(counter.get() + add.amount()));
 /// ```
 ///
-/// Every replica runs the handlers of writes and timers, so they may use nothing but their
-/// arguments: no clock, no random numbers, no other system. Values are stored as JSON; see
-/// [dev.quorate.node.Json] for the types. Methods throw an [EntityException] for other ones.
+/// The leader runs a handler, and replicates what it has changed. A handler may run several times,
+/// of which exactly one counts: it may use clocks and random numbers, but should not act on other
+/// systems. Values are stored as JSON; see [dev.quorate.node.Json] for the types. Methods throw an
+/// [EntityException] for other ones.
 ///
 /// Wrap a generic value such as `List<Order>` in a record. A `Set` or `Map` is stored sorted, so
 /// that all replicas have equal bytes; declare a `SequencedSet` or `SequencedMap` to keep your own
@@ -61,7 +66,8 @@ public final class Entity<S> {
                         Map.of(),
                         null,
                         value.codec().version(),
-                        null));
+                        null,
+                        EntityType.Changes.NONE));
     }
 
     /// Gives each entity a sorted collection.
@@ -134,11 +140,41 @@ public final class Entity<S> {
                                 code)));
     }
 
-    /// Handles the timer that [EntityHandle#wakeAt] sets. If the handler throws, its changes are
-    /// undone, the timer is dropped, and `health` reports it.
+    /// Handles the timer that [EntityHandle#wakeAt] sets. If the handler fails, its changes are
+    /// undone, and `health` reports it until a retry succeeds. A [dev.quorate.message.Refusal] ends
+    /// the timer.
     @SuppressWarnings("unchecked") // the handle decodes values as S
     public Entity<S> onTimer(Consumer<EntityHandle<S>> handler) {
         return new Entity<>(type.withTimer(handle -> handler.accept((EntityHandle<S>) handle)));
+    }
+
+    /// Keeps the former name of a message whose class was renamed. Nodes use that name among
+    /// themselves, and clients may send either. It follows the message's handler.
+    public Entity<S> alias(Class<? extends Message<?>> message, String formerName) {
+        return new Entity<>(type.withAlias(message, formerName));
+    }
+
+    /// States that a message or a collection of an earlier program was removed on purpose. The
+    /// elements of a collection stay until their entity is deleted.
+    public Entity<S> retire(String name) {
+        EntityType.Changes known = type.changes();
+        return new Entity<>(
+                type.with(new EntityType.Changes(plus(known.retired(), name), known.allowed())));
+    }
+
+    /// Accepts a change that a node would refuse at its start, because you know that this program
+    /// reads all stored data correctly.
+    ///
+    /// @param path as in the refusal, such as `value.total`
+    public Entity<S> allowChange(String path) {
+        EntityType.Changes known = type.changes();
+        return new Entity<>(
+                type.with(new EntityType.Changes(known.retired(), plus(known.allowed(), path))));
+    }
+
+    private static Set<String> plus(Set<String> known, String added) {
+        return Stream.concat(known.stream(), Stream.of(added))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /// The name of the type.

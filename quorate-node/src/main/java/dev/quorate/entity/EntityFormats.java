@@ -2,7 +2,6 @@ package dev.quorate.entity;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.Module;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.quorate.message.Message;
 import dev.quorate.node.json.JsonFormats;
 import dev.quorate.service.Codec;
@@ -67,8 +66,8 @@ public final class EntityFormats {
         }
     }
 
-    private static JavaType typeOf(Class<?> type) {
-        return TypeFactory.defaultInstance().constructType(type);
+    private JavaType typeOf(Class<?> type) {
+        return json.typeOf(JsonFormats.Use.ROW, type);
     }
 
     /// The class of a value; for an enum constant with a body, that of its enum.

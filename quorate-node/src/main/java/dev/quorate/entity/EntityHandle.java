@@ -9,6 +9,13 @@ import java.time.Instant;
 ///
 /// @param <S> the value
 public interface EntityHandle<S> extends EntityView<S> {
+    /// Whether every node has a [version][dev.quorate.service.Since] of this type. Ask before you
+    /// store a field of that version: otherwise the write waits until the rollout has ended. The
+    /// first question after the rollout activates the version, which takes a moment and is final.
+    default boolean isActive(int version) {
+        return version <= 1;
+    }
+
     /// Replaces the value.
     ///
     /// @return its argument

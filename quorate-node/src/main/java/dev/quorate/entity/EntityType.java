@@ -6,6 +6,7 @@ import dev.quorate.types.Bytes;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param handlers by the names of their messages
 /// @param version the highest [dev.quorate.service.Since] of all its types
 /// @param adapted the service of a [ServiceAdapter]
+/// @param changes what this program changes on purpose
 /// @hidden
 public record EntityType(
         String name,
@@ -27,22 +29,38 @@ public record EntityType(
         Map<String, Handler> handlers,
         @Nullable Consumer<EntityHandle<Object>> timer,
         int version,
-        @Nullable Service<?, ?, ?> adapted) {
+        @Nullable Service<?, ?, ?> adapted,
+        Changes changes) {
+
+    /// Differences from earlier programs that the check of the shape accepts.
+    ///
+    /// @param retired names of messages and collections
+    /// @param allowed paths, such as `value.total`
+    public record Changes(Set<String> retired, Set<String> allowed) {
+        static final Changes NONE = new Changes(Set.of(), Set.of());
+    }
+
     /// The formats of a collection.
     public record Elements(Sorted<?, ?> declared, StoredType keys, StoredType values) {}
 
     /// The formats and the code of one class of messages.
     ///
+    /// @param name in requests and events: the simple name of the class, or its alias
     /// @param code gets an [EntityHandle] if the message is a write
     public record Handler(
+            String name,
             Class<?> type,
             boolean isWrite,
             StoredType messages,
             StoredType replies,
             BiFunction<EntityView<Object>, Object, @Nullable Object> code) {
-        /// The name in logs.
-        public String name() {
-            return type.getSimpleName();
+        Handler(
+                Class<?> type,
+                boolean isWrite,
+                StoredType messages,
+                StoredType replies,
+                BiFunction<EntityView<Object>, Object, @Nullable Object> code) {
+            this(type.getSimpleName(), type, isWrite, messages, replies, code);
         }
     }
 
@@ -78,7 +96,8 @@ public record EntityType(
                 handlers,
                 timer,
                 Math.max(version, added.values().codec().version()),
-                adapted);
+                adapted,
+                changes);
     }
 
     EntityType with(Handler added) {
@@ -93,7 +112,8 @@ public record EntityType(
                 plus(handlers, added.name(), added),
                 timer,
                 Math.max(version, needed),
-                adapted);
+                adapted,
+                changes);
     }
 
     EntityType withTimer(Consumer<EntityHandle<Object>> handler) {
@@ -101,7 +121,58 @@ public record EntityType(
             throw new IllegalArgumentException(this + " has a handler for its timer already");
         }
         return new EntityType(
-                name, formats, value, initial, collections, handlers, handler, version, adapted);
+                name,
+                formats,
+                value,
+                initial,
+                collections,
+                handlers,
+                handler,
+                version,
+                adapted,
+                changes);
+    }
+
+    EntityType withAlias(Class<?> message, String alias) {
+        Handler known = handlers.get(message.getSimpleName());
+        if (known == null || !known.type().equals(message)) {
+            throw unknown(message.getName());
+        }
+        Map<String, Handler> others = new LinkedHashMap<>(handlers);
+        others.remove(known.name());
+        Handler renamed =
+                new Handler(
+                        alias,
+                        message,
+                        known.isWrite(),
+                        known.messages(),
+                        known.replies(),
+                        known.code());
+        return new EntityType(
+                name,
+                formats,
+                value,
+                initial,
+                collections,
+                plus(others, alias, renamed),
+                timer,
+                version,
+                adapted,
+                changes);
+    }
+
+    EntityType with(Changes next) {
+        return new EntityType(
+                name,
+                formats,
+                value,
+                initial,
+                collections,
+                handlers,
+                timer,
+                version,
+                adapted,
+                next);
     }
 
     private <T> Map<String, T> plus(Map<String, T> known, String key, T added) {
@@ -114,7 +185,7 @@ public record EntityType(
     }
 
     /// Refuses the name of a type or collection that rows cannot contain.
-    static String requireName(String name) {
+    public static String requireName(String name) {
         if (!name.matches("[^\\p{Cntrl}\\p{Cs}#]+")
                 || Bytes.utf8(name).length() > Service.NAME_BYTES_MAX) {
             throw new IllegalArgumentException(

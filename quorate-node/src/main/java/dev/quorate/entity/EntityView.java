@@ -12,10 +12,9 @@ public interface EntityView<S> {
     /// The key of this entity.
     String key();
 
-    /// The time of the log: equal on all replicas, and the only clock that a handler may use. It
-    /// increases with each write of an entity. A read gets the time of its group's last entry.
-    ///
-    /// In an idle group, that entry may be old.
+    /// The cluster's time, which increases with each write of an entity. A read gets the present
+    /// time, and may get a later one than a write that is still under way. So let a write decide
+    /// that a lease has expired.
     Instant time();
 
     /// Whether a value was set, or there is an element or a timer.

@@ -88,7 +88,8 @@ public final class ServiceAdapter<C, Q extends @Nullable Object, A extends @Null
                         Map.of(),
                         this::wake,
                         service.version(),
-                        service);
+                        service,
+                        EntityType.Changes.NONE);
         entity =
                 new Entity<>(
                         type.with(

@@ -4,21 +4,32 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.entity.wire.TimerFailure;
+import dev.quorate.metadata.HostedServices;
+import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityCall;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.Outcomes;
+import dev.quorate.node.call.ProgramShapes;
+import dev.quorate.node.identity.GroupZero;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The entities of a cluster, as one node reaches them. Thread-safe.
@@ -28,11 +39,19 @@ public final class EntityClient {
     /// Every request ends at its own deadline; this covers a node that has failed.
     private static final Duration GRACE = Duration.ofSeconds(30);
 
+    /// Limits of [#deleteSome]: entities in all, and at a time.
+    private static final int DELETED_MAX = 5_000;
+
+    private static final int DELETING_MAX = 250;
+
     final Cluster cluster;
     final ClientNode node;
     final Session session;
 
-    EntityClient(Cluster cluster, ClientNode node, Session session) {
+    private final GroupZero zero;
+
+    EntityClient(Cluster cluster, ClientNode node, Session session, GroupZero zero) {
+        this.zero = zero;
         this.cluster = cluster;
         this.node = node;
         this.session = session;
@@ -63,6 +82,89 @@ public final class EntityClient {
                         Shards.DEFAULT_DEADLINE);
         return EntityCall.valueOf(hosted, EntityResult.decode(Outcomes.applied(outcome).result()))
                 .toUtf8();
+    }
+
+    /// Removes an entity without its handlers. Its type need not be hosted.
+    ///
+    /// @return whether it existed
+    public boolean delete(String type, String key) {
+        EntityLimits.requireKey(key, "the key of an entity");
+        return await(deleteAsync(type, key), Shards.DEFAULT_DEADLINE);
+    }
+
+    private CompletableFuture<Boolean> deleteAsync(String type, String key) {
+        EntityRequest request = new EntityRequest.Delete(EntityType.requireName(type), key);
+        var _ = host();
+        return session.submit(
+                        KeySlot.vshardOfSlot(request.slot()),
+                        request.encode(),
+                        Shards.DEFAULT_DEADLINE)
+                .thenApply(outcome ->
+                        switch (EntityResult.decode(Outcomes.applied(outcome).result())) {
+                            case EntityResult.Value(Bytes existed) ->
+                                    Boolean.parseBoolean(existed.toUtf8());
+                            case EntityResult.Failed(EntityException cause) -> throw cause;
+                            case EntityResult.Refused _, EntityResult.Unsupported _ ->
+                                    throw new IllegalStateException("no result of a deletion");
+                        });
+    }
+
+    /// Removes some entities of a retired type. If it has none, the cluster forgets its shape.
+    ///
+    /// @return how many there were
+    /// @throws IllegalArgumentException if a node hosts the type
+    public int deleteSome(String type) {
+        if (host().types().containsKey(type)
+                || new HostedServices(zero.view()).isHostedAnywhere(type)) {
+            throw new IllegalArgumentException(
+                    "entity %s is still hosted: first deploy a program with Entities.retire(\"%1$s\") on all nodes"
+                            .formatted(type));
+        }
+        List<String> keys;
+        try (Stream<Map.Entry<String, Bytes>> all =
+                queries().stream(host().keys(), EntityType.requireName(type))) {
+            keys = all.limit(DELETED_MAX).map(Map.Entry::getKey).toList();
+        }
+        for (List<String> some :
+                keys.stream().gather(Gatherers.windowFixed(DELETING_MAX)).toList()) {
+            some.stream()
+                    .map(key -> deleteAsync(type, key))
+                    .toList()
+                    .forEach(one -> await(one, Shards.DEFAULT_DEADLINE));
+        }
+        if (keys.isEmpty() && ProgramShapes.isStored(zero.view(), type)) {
+            Bytes entry = MetadataCodec.encode(ProgramShapes.removal(type));
+            var _ =
+                    Outcomes.applied(
+                            await(
+                                    zero.submit(entry, Shards.DEFAULT_DEADLINE),
+                                    Shards.DEFAULT_DEADLINE));
+        }
+        return keys.size();
+    }
+
+    /// Some keys of a type whose timers fail. The type need not be hosted.
+    public SortedMap<String, TimerFailure> failedTimers(String type, int max) {
+        SortedMap<String, TimerFailure> found = new TreeMap<>();
+        try (Stream<Map.Entry<String, Bytes>> all =
+                queries().stream(host().failedTimers(), EntityType.requireName(type))) {
+            all.limit(max)
+                    .forEach(one -> found.put(one.getKey(), TimerFailure.decode(one.getValue())));
+        }
+        return found;
+    }
+
+    private EntityHost host() {
+        EntityHost host = node.entities();
+        if (host == null) {
+            throw new EntityException(
+                    EntityException.Kind.UNKNOWN_TYPE, "this node hosts no entities");
+        }
+        return host;
+    }
+
+    private Queries queries() {
+        return Objects.requireNonNull(cluster.queries());
     }
 
     /// The sizes in the replicas of this node, by type.

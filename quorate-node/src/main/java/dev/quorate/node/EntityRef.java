@@ -12,6 +12,7 @@ import dev.quorate.entity.wire.EventContent;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
 import dev.quorate.message.Recipient;
+import dev.quorate.node.boundary.HandlerScope;
 import dev.quorate.node.call.EntityCall;
 import dev.quorate.node.call.Outcomes;
 import dev.quorate.service.Change;
@@ -123,6 +124,7 @@ public final class EntityRef implements Recipient {
     /// Like [#ask], without blocking. Concurrent messages have no order.
     @Override
     public <R extends @Nullable Object> CompletableFuture<R> askAsync(Message<R> message) {
+        HandlerScope.requireOutside();
         EntityCall<R> call;
         try {
             call = callOf(message);

@@ -3,6 +3,7 @@ package dev.quorate.node;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.message.Read;
+import dev.quorate.node.boundary.HandlerScope;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityCall;
 import java.util.Map;
@@ -40,6 +41,7 @@ public final class EntitySet {
     /// write. The stream must be closed. It throws like [EntityRef#ask] at the first refusal or
     /// failure.
     public <R> Stream<Map.Entry<String, R>> askEach(Read<R> message) {
+        HandlerScope.requireOutside();
         EntityCall<R> call = EntityCall.of(node.machines(), type, "", message, null);
         node.versions()
                 .awaitActive(

@@ -64,6 +64,7 @@ import dev.quorate.node.transaction.JobRunner;
 import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.placement.ClusterLoad;
 import dev.quorate.query.QueryProvider;
+import dev.quorate.service.ServiceHost;
 import dev.quorate.swim.Incarnation;
 import dev.quorate.swim.Members;
 import dev.quorate.swim.SwimConfig;
@@ -158,6 +159,9 @@ final class NodeParts {
         Snapshots snapshots = startSnapshots(start, begun, transfer);
         machines = startMachines(start, begun, factory, snapshots);
         factory.reserveUser().ifPresent(user -> keepReserve(start, core, user));
+        if (factory instanceof ServiceHost && !factory.versions().isEmpty()) {
+            start.guardDeployments(begun, core, machines);
+        }
         serviceBudget = budgetOf(start.serviceMeter());
         Lane<ForMetadata> metadataLane = startMetadata(snapshots);
         peers = new PeerBook(catalog, start.directory(), port);
@@ -611,6 +615,9 @@ final class NodeParts {
         loadMeter.report(view.view(), machines, journalForces, mailbox);
         links.journalReached(journal.end());
         port.viewChanged();
+        if (started && !serviceUpgrade.refusal().isEmpty()) {
+            health.failed(serviceUpgrade.refusal());
+        }
         NodeInfo own = port.view().topology().node(catalog.self());
         if (own != null && own.incarnation() == catalog.bootEpoch()) {
             health.registered();

@@ -65,6 +65,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The steps from a directory to the subsystems of a running node.
 final class NodeStart {
+    /// Long enough to catch up, and to apply some commands with the new program.
+    private static final Duration CHECK_AFTER_RESTART = Duration.ofSeconds(15);
+
     private final QuorateConfig config;
     private final NodeDirectory directory;
     private final StartDecision decision;
@@ -165,6 +168,15 @@ final class NodeStart {
         core.keepResultsUpTo(
                 Math.min(config.rememberedBytes(), Runtime.getRuntime().maxMemory() / 3));
         return core;
+    }
+
+    /// Every replica applies the commands of services, and a restart may change how. So a clean
+    /// stop leaves none to apply again, and the replicas are compared soon after a restart.
+    void guardDeployments(NodeDirectory.Begun begun, NodeCore core, ApplyLanes machines) {
+        machines.saveAtStop();
+        if (begun.catalog().bootEpoch() > 1 && config.checkInterval().isPositive()) {
+            core.compareStatesAfter(CHECK_AFTER_RESTART);
+        }
     }
 
     /// Opens the snapshot store, and deletes snapshots that are no longer needed.

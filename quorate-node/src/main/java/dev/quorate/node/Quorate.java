@@ -112,7 +112,7 @@ public final class Quorate implements Cluster, AutoCloseable {
                         () -> view().groupOfVShard(),
                         parts.boundary().code());
         transactionClient = new TransactionClient(client);
-        entities = new EntityClient(this, client, shards.session());
+        entities = new EntityClient(this, client, shards.session(), parts.groupZero());
         queries = new Queries(parts.queries(), transactionClient, new QueryOptions());
         BudgetGate budget = new BudgetGate(parts.serviceBudget(), shards, gateway.scheduler());
         remote =
@@ -133,6 +133,9 @@ public final class Quorate implements Cluster, AutoCloseable {
                         new NodeSampler(this, parts),
                         parts.loadMeter().refused(),
                         parts.boundary()::failures);
+        if (factory instanceof EntityHost host) {
+            health.handlers(host::report);
+        }
         health.start();
         ClusterSecurity security = parts.security();
         if (security != null) {

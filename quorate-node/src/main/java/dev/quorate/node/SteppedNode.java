@@ -205,7 +205,7 @@ public final class SteppedNode implements Cluster {
     public EntityClient startEntities(EntityHost host) {
         entities = host;
         return new EntityClient(
-                this, clientOf(host), new Session(shards, scheduler, scheduler::randomId));
+                this, clientOf(host), new Session(shards, scheduler, scheduler::randomId), zero);
     }
 
     /// Creates the [#remoteParts], once, after [#startServices] and before a listener.

@@ -157,6 +157,33 @@ public final class AdminApi {
                             AdminRequests.EntitySelection.class,
                             EntitiesService.EntityDocument.class,
                             "Reads one entity");
+    public static final AdminRoute<AdminRequests.EntitySelection, EntitiesService.DeletedDocument>
+            ENTITY_DELETE =
+                    post(
+                            "/v1/entities/delete",
+                            ADMIN,
+                            AdminRequests.EntitySelection.class,
+                            EntitiesService.DeletedDocument.class,
+                            "Removes one entity without its handlers");
+    public static final AdminRoute<
+                    AdminRequests.EntityTypeSelection, EntitiesService.DeletedDocument>
+            ENTITIES_DELETE =
+                    post(
+                            "/v1/entities/delete-retired",
+                            ADMIN,
+                            AdminRequests.EntityTypeSelection.class,
+                            EntitiesService.DeletedDocument.class,
+                            "Removes some entities of a retired type; repeat it until none is"
+                                    + " left");
+    public static final AdminRoute<
+                    AdminRequests.EntityTypeSelection, EntitiesService.FailedTimersDocument>
+            FAILED_TIMERS =
+                    post(
+                            "/v1/entities/failed-timers",
+                            ADMIN,
+                            AdminRequests.EntityTypeSelection.class,
+                            EntitiesService.FailedTimersDocument.class,
+                            "Lists the timers of a type that fail");
 
     public static final AdminRoute<NoFields, LocksService.LocksDocument> LOCKS =
             get(

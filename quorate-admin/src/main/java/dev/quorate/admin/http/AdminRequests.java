@@ -48,7 +48,12 @@ public final class AdminRequests {
             @Doc("for the log") @Nullable String reason,
             @Doc("even if a group loses its majority") @Nullable Boolean force) {}
 
-    /// Body of [AdminApi#ENTITY_SHOW].
+    /// Body of [AdminApi#ENTITIES_DELETE] and [AdminApi#FAILED_TIMERS].
+    public record EntityTypeSelection(
+            @Doc(value = "name of the type", required = true) @Nullable String type,
+            @Doc("timers to list; 100 by default") @Nullable Integer limit) {}
+
+    /// Body of [AdminApi#ENTITY_SHOW] and [AdminApi#ENTITY_DELETE].
     public record EntitySelection(
             @Doc(value = "name of its type", required = true) @Nullable String type,
             @Doc(value = "its key", required = true) @Nullable String key,

@@ -1,12 +1,15 @@
 package dev.quorate.admin.http;
 
 import dev.quorate.entity.EntityException;
+import dev.quorate.entity.LogTime;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /// The entities of an application over HTTP.
 public final class EntitiesService implements HttpService {
@@ -21,7 +24,8 @@ public final class EntitiesService implements HttpService {
 
     /// The entities of one type.
     ///
-    /// @param type ends with `#once` for the results of its idempotency keys
+    /// @param type ends with `#once` for the results of its idempotency keys, and with
+    ///   `#failed-timer` for the records of its timers that fail
     /// @param bytes of their keys, values and elements, in one replica and without compression
     public record ListedType(String type, long count, long bytes) {}
 
@@ -29,6 +33,19 @@ public final class EntitiesService implements HttpService {
     ///
     /// @param json its value, timer and collections; as text, so that numbers keep all their digits
     public record EntityDocument(String json) {}
+
+    /// The number of entities that a request has removed.
+    public record DeletedDocument(int deleted) {}
+
+    /// Timers that fail, by key.
+    public record FailedTimersDocument(List<FailedTimer> timers) {}
+
+    /// A timer that has failed, and is retried.
+    ///
+    /// @param due the time for which it was set
+    /// @param retry the time of the next attempt
+    /// @param cause of the last failure
+    public record FailedTimer(String key, int attempts, String due, String retry, String cause) {}
 
     /// Serves the entities of the node's cluster.
     public EntitiesService(Quorate node) {
@@ -39,6 +56,9 @@ public final class EntitiesService implements HttpService {
     public void routing(HttpRules rules) {
         AdminApi.ENTITIES.serve(rules, this::list);
         AdminApi.ENTITY_SHOW.serve(rules, (_, body) -> show(body));
+        AdminApi.ENTITY_DELETE.serve(rules, (_, body) -> delete(body));
+        AdminApi.ENTITIES_DELETE.serve(rules, (_, body) -> deleteSome(body));
+        AdminApi.FAILED_TIMERS.serve(rules, (_, body) -> failedTimers(body));
     }
 
     private EntitiesDocument list() {
@@ -68,6 +88,63 @@ public final class EntitiesService implements HttpService {
         } catch (EntityException | RejectedException | UnknownException failure) {
             throw new IOException(
                     "The entity cannot be shown: " + failure.getMessage() + ".", failure);
+        }
+    }
+
+    private DeletedDocument delete(AdminRequests.EntitySelection which) throws IOException {
+        String type = which.type();
+        String key = which.key();
+        if (type == null || key == null) {
+            throw new IOException("An entity needs \"type\" and \"key\".");
+        }
+        return new DeletedDocument(
+                attempt("The entity is not deleted", () -> node.entityClient().delete(type, key))
+                        ? 1
+                        : 0);
+    }
+
+    private DeletedDocument deleteSome(AdminRequests.EntityTypeSelection which) throws IOException {
+        String type = typeOf(which);
+        return new DeletedDocument(
+                attempt(
+                        "Not all entities are deleted",
+                        () -> node.entityClient().deleteSome(type)));
+    }
+
+    private FailedTimersDocument failedTimers(AdminRequests.EntityTypeSelection which)
+            throws IOException {
+        String type = typeOf(which);
+        int limit = Objects.requireNonNullElse(which.limit(), ELEMENTS);
+        List<FailedTimer> timers = new ArrayList<>();
+        attempt("The timers cannot be listed", () -> node.entityClient().failedTimers(type, limit))
+                .forEach((key, failure) ->
+                        timers.add(
+                                new FailedTimer(
+                                        key,
+                                        failure.attempts(),
+                                        LogTime.instant(failure.dueMicros()).toString(),
+                                        LogTime.instant(failure.retryMicros()).toString(),
+                                        failure.cause())));
+        return new FailedTimersDocument(timers);
+    }
+
+    private static String typeOf(AdminRequests.EntityTypeSelection which) throws IOException {
+        if (which.type() == null || (which.limit() != null && which.limit() < 0)) {
+            throw new IOException(
+                    "The request needs \"type\", and \"limit\" must not be negative.");
+        }
+        return which.type();
+    }
+
+    private static <T> T attempt(String otherwise, Supplier<T> action) throws IOException {
+        try {
+            return action.get();
+        } catch (EntityException | RejectedException | IllegalArgumentException failure) {
+            throw new IOException(otherwise + ": " + failure.getMessage() + ".", failure);
+        } catch (UnknownException failure) {
+            throw new IOException(
+                    "The outcome is unknown, so repeat the request: " + failure.getMessage() + ".",
+                    failure);
         }
     }
 }

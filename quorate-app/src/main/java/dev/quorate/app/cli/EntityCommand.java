@@ -7,6 +7,7 @@ import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminRequests;
 import dev.quorate.admin.http.EntitiesService;
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -45,13 +46,34 @@ public final class EntityCommand implements Callable<Integer> {
     @Option(
             names = "--limit",
             paramLabel = "N",
-            description = "Elements of each collection; 100 by default.")
+            description = "Elements of each collection, or timers; 100 by default.")
     private @Nullable Integer limit;
+
+    @Option(names = "--failed-timers", description = "Lists the timers of TYPE that fail.")
+    private boolean listsTimers;
+
+    @Option(names = "--delete", description = "Removes the entity, without running a handler.")
+    private boolean deletes;
+
+    @Option(
+            names = "--delete-all",
+            description = "Removes all entities of a TYPE that no node hosts any more.")
+    private boolean deletesAll;
 
     @Override
     public Integer call() throws IOException {
+        int actions = (listsTimers ? 1 : 0) + (deletes ? 1 : 0) + (deletesAll ? 1 : 0);
+        if (actions > 1 || (actions == 1 && (type == null || deletes == (key == null)))) {
+            throw new CommandFailure(
+                    "Use one of: quorate entity TYPE KEY --delete, TYPE --delete-all, TYPE"
+                            + " --failed-timers.");
+        }
         if (type == null) {
             listSizes();
+            return 0;
+        }
+        if (actions == 1) {
+            act(type);
             return 0;
         }
         if (key == null) {
@@ -67,6 +89,53 @@ public final class EntityCommand implements Callable<Integer> {
         options.useJson();
         options.print(EXACT.readTree(json), "");
         return 0;
+    }
+
+    private void act(String name) {
+        var selection = new AdminRequests.EntityTypeSelection(name, limit);
+        if (listsTimers) {
+            listTimers(
+                    options.first((client, node) ->
+                            client.call(node, AdminApi.FAILED_TIMERS, selection)));
+        } else if (deletes) {
+            var entity = new AdminRequests.EntitySelection(name, key, null);
+            var done =
+                    options.first(
+                            (client, node) -> client.call(node, AdminApi.ENTITY_DELETE, entity));
+            options.print(done, done.deleted() == 0 ? "There is no such entity.\n" : "Deleted.\n");
+        } else {
+            int total = 0;
+            int deleted;
+            do {
+                deleted =
+                        options.first((client, node) ->
+                                        client.call(node, AdminApi.ENTITIES_DELETE, selection))
+                                .deleted();
+                total += deleted;
+            } while (deleted > 0);
+            options.print(
+                    new EntitiesService.DeletedDocument(total),
+                    "Deleted entities: " + total + ".\n");
+        }
+    }
+
+    private void listTimers(EntitiesService.FailedTimersDocument all) {
+        options.print(
+                all,
+                all.timers().isEmpty()
+                        ? "No timer of this type fails.\n"
+                        : all.timers().stream()
+                                .map(one ->
+                                        PrintableText.line(
+                                                        "%s: due %s, attempts %d, next %s: %s"
+                                                                .formatted(
+                                                                        one.key(),
+                                                                        one.due(),
+                                                                        one.attempts(),
+                                                                        one.retry(),
+                                                                        one.cause()))
+                                                + "\n")
+                                .collect(Collectors.joining()));
     }
 
     private void listSizes() {

@@ -10,16 +10,20 @@ import org.jspecify.annotations.Nullable;
 /// Confines a handle to its call (rule K1), counts its work (K5), and remembers what a handler must
 /// not catch away (K2).
 final class CallGuard {
+    /// Frames that must fit on the stack before a row is read; the engine needs far fewer.
+    private static final int SPARE_FRAMES = 256;
+
     private final EntityType type;
     private final Thread owner = Thread.currentThread();
     private volatile boolean isClosed;
+    private int openMethods;
     private long readBytes;
     private long writtenBytes;
 
     /// Ends the call with the same result on all replicas.
     private @Nullable EntityException misuse;
 
-    /// A failure of this engine, JVM or program, which must never become a result.
+    /// A failure of this engine, JVM or program. Other replicas may not have it.
     private @Nullable Throwable fatal;
 
     CallGuard(EntityType type) {
@@ -40,6 +44,7 @@ final class CallGuard {
         if (misuse != null) {
             throw misuse;
         }
+        openMethods++;
         try {
             return method.get();
         } catch (EntityException refused) {
@@ -48,7 +53,35 @@ final class CallGuard {
         } catch (Error failure) {
             fatal = failure;
             throw failure;
+        } finally {
+            openMethods--;
         }
+    }
+
+    /// Refuses a handler's call to the cluster. The handle of a transaction fetches rows itself.
+    void requireNoClusterCall() {
+        if (openMethods == 0) {
+            run(() -> {
+                throw new EntityException(
+                        Kind.HANDLER_FAILED,
+                        "a handler of "
+                                + type
+                                + " has called the cluster, but may run several times: use a"
+                                + " transaction to change several entities, or let the caller send"
+                                + " the next message");
+            });
+        }
+    }
+
+    /// Reads stored rows. A handler's recursion must not overflow the stack within the engine,
+    /// whose caches would stay half changed.
+    <T extends @Nullable Object> T access(Supplier<T> read) {
+        var _ = descend(SPARE_FRAMES);
+        return load(read);
+    }
+
+    private static int descend(int frames) {
+        return frames == 0 ? 0 : descend(frames - 1) + 1;
     }
 
     /// The same for a method without a result.

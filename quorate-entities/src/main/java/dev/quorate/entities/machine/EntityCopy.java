@@ -8,6 +8,7 @@ import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.transaction.SlotBytes;
+import dev.quorate.types.KeySlot;
 import java.util.List;
 import java.util.function.IntConsumer;
 
@@ -19,17 +20,20 @@ final class EntityCopy implements EntityHost.Copy {
     private final RowWorkspace rows;
     private final EntityWrites writes;
 
-    EntityCopy(Handlers handlers, SlotAccess access) {
+    EntityCopy(Handlers handlers, TimerNotes notes, SlotAccess access) {
         this.handlers = handlers;
         this.access = access;
         RowWorkspace copy = new RowWorkspace(access, null);
         rows = copy;
-        writes =
-                new EntityWrites(
-                        handlers,
+        EntityStore store =
+                new KeyspaceStore(
                         copy.keys(),
-                        Handlers.Place.COPY,
-                        (name, _) -> copy.newStamps(name.slot(), 1));
+                        (name, _) -> copy.newStamps(name.slot(), 1),
+                        name ->
+                                handlers.context()
+                                        .get()
+                                        .growthRefusal(KeySlot.vshardOfSlot(name.slot())));
+        writes = new EntityWrites(handlers, store, Handlers.Place.COPY, notes);
     }
 
     @Override

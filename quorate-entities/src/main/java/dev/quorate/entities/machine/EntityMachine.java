@@ -2,16 +2,22 @@ package dev.quorate.entities.machine;
 
 import dev.quorate.api.Viewable;
 import dev.quorate.boundary.UserCode;
+import dev.quorate.effect.Evaluator;
+import dev.quorate.effect.Revision;
 import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.EntityView;
 import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.kv.engine.RowSource;
 import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.kv.machine.FrozenRows;
 import dev.quorate.kv.machine.RowHost;
 import dev.quorate.kv.machine.RowMachine;
 import dev.quorate.kv.machine.RowProgram;
+import dev.quorate.storage.snapshot.SnapshotReader;
+import dev.quorate.types.Bytes;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,50 +25,132 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine of one group's entities, and perhaps of Redis keys beside them.
-public final class EntityMachine extends RowMachine implements Viewable<FrozenEntities> {
+public final class EntityMachine extends RowMachine
+        implements Viewable<FrozenEntities>, Evaluator.Source {
     private final AtomicReference<UserCode> code;
     private final Handlers handlers;
+    private final EntityEvaluator evaluator;
     private final Consumer<EntityMachine> onClose;
 
-    /// Opens the entities of a group.
-    ///
-    /// @param types by name
-    public EntityMachine(RowMachine.Setup setup, Map<String, EntityType> types) {
-        this(setup, types, null, _ -> {}, new AtomicReference<>(UserCode.UNREPORTED));
-    }
-
+    /// @param partBytes see [RowEffect#PART_BYTES]
     EntityMachine(
             RowMachine.Setup setup,
-            Map<String, EntityType> types,
+            NodeHandlers node,
             @Nullable RowHost store,
+            int partBytes,
             Consumer<EntityMachine> onClose) {
-        this(setup, types, store, onClose, new AtomicReference<>(UserCode.UNREPORTED));
+        this(setup, node, store, partBytes, onClose, new Links());
+    }
+
+    /// What the programs need of the machine, whose constructor creates them first.
+    private static final class Links {
+        final AtomicReference<UserCode> code = new AtomicReference<>(UserCode.UNREPORTED);
+        final AtomicReference<EntityMachine> machine = new AtomicReference<>();
+
+        Handlers handlers(NodeHandlers node) {
+            return node.reportingTo(() -> Objects.requireNonNull(code.get()));
+        }
     }
 
     private EntityMachine(
             RowMachine.Setup setup,
-            Map<String, EntityType> types,
+            NodeHandlers node,
             @Nullable RowHost store,
+            int partBytes,
             Consumer<EntityMachine> onClose,
-            AtomicReference<UserCode> code) {
-        super(setup, programs(handlers(types, code), store));
-        this.code = code;
+            Links links) {
+        super(setup, programs(node, store, links));
         this.onClose = onClose;
-        handlers = handlers(types, code);
-    }
-
-    private static Handlers handlers(
-            Map<String, EntityType> types, AtomicReference<UserCode> code) {
-        return new Handlers(types, () -> Objects.requireNonNull(code.get()));
+        code = links.code;
+        handlers = links.handlers(node);
+        evaluator = new EntityEvaluator(this, handlers, node, partBytes);
+        links.machine.set(this);
     }
 
     private static List<Function<Keyspace, RowProgram>> programs(
-            Handlers handlers, @Nullable RowHost store) {
-        Function<Keyspace, RowProgram> own = keys -> new EntityProgram(handlers, keys);
+            NodeHandlers node, @Nullable RowHost store, Links links) {
+        Function<Keyspace, RowProgram> own =
+                keys ->
+                        new EntityProgram(
+                                links.handlers(node),
+                                node.timers(),
+                                keys,
+                                () -> Objects.requireNonNull(links.machine.get()));
         return store == null ? List.of(own) : List.of(own, store::program);
+    }
+
+    @Override
+    public Evaluator evaluator() {
+        return evaluator;
+    }
+
+    @Override
+    protected void effectApplied(Revision revision) {
+        evaluator.applied(revision);
+    }
+
+    @Override
+    public void restore(long index, SnapshotReader in) {
+        evaluator.reset();
+        super.restore(index, in);
+    }
+
+    Keyspace keyspace() {
+        return keys();
+    }
+
+    FrozenRows frozenRows() {
+        return freeze();
+    }
+
+    void requireRowsKept() {
+        requireKept();
+    }
+
+    /// Names the message of a call, such as `the message Add of entity counter`.
+    String whatOf(EntityRequest.Call call) {
+        EntityType type = handlers.types().get(call.type());
+        EntityType.Handler handler = type == null ? null : type.handlers().get(call.message());
+        return handler == null ? "an unknown message" : handler.messages().what();
+    }
+
+    /// Executes a read on the lane, at the present time.
+    Bytes read(EntityRequest.Call call, long logMicros) {
+        Supplier<LaneCall.View> freezer =
+                () -> {
+                    FrozenRows frozen = freeze();
+                    return new LaneCall.View(frozen.view(), frozen::close);
+                };
+        return read(
+                call,
+                keys().entities().source(),
+                keys().rows(),
+                freezer,
+                evaluator.readMicros(logMicros),
+                Handlers.Place.REPLICA);
+    }
+
+    /// The same on any rows.
+    ///
+    /// @param freezer keeps these rows for a handler that is detached
+    Bytes read(
+            EntityRequest.Call call,
+            RowSource source,
+            Rows rows,
+            Supplier<LaneCall.View> freezer,
+            long micros,
+            Handlers.Place place) {
+        LaneCall lent = evaluator.newRead(call, source, freezer);
+        return evaluator.calls.read(
+                lent,
+                () ->
+                        Handlers.unlessUnsupported(() ->
+                                handlers.execute(
+                                        call, handlers.open(call, lent, rows, micros), place)));
     }
 
     @Override
@@ -72,7 +160,9 @@ public final class EntityMachine extends RowMachine implements Viewable<FrozenEn
 
     @Override
     public FrozenEntities view() {
-        return new FrozenEntities(handlers, freeze());
+        FrozenRows frozen = freeze();
+        return new FrozenEntities(
+                this, handlers, frozen, evaluator.readMicros(frozen.status().stampMicros()));
     }
 
     /// Opens an entity for a test, until the next entry.
@@ -90,8 +180,15 @@ public final class EntityMachine extends RowMachine implements Viewable<FrozenEn
     }
 
     @Override
+    public void destroy() {
+        evaluator.calls.close();
+        super.destroy();
+    }
+
+    @Override
     public void close() {
         onClose.accept(this);
+        evaluator.calls.close();
         super.close();
     }
 }

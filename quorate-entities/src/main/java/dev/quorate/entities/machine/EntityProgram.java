@@ -2,6 +2,7 @@ package dev.quorate.entities.machine;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.effect.EffectCommands;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.kv.keyspace.Keyspace;
@@ -16,21 +17,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// The log entries and queries of entities in one group.
+/// The queries of entities in one group, and the messages and timers that precede its marker.
 final class EntityProgram implements RowProgram {
     private final Handlers handlers;
     private final Keyspace keys;
     private final EntityWrites writes;
 
-    EntityProgram(Handlers handlers, Keyspace keys) {
+    private final Supplier<EntityMachine> machine;
+
+    EntityProgram(
+            Handlers handlers, TimerNotes notes, Keyspace keys, Supplier<EntityMachine> machine) {
         this.handlers = handlers;
         this.keys = keys;
-        writes =
-                new EntityWrites(
-                        handlers,
-                        keys,
-                        Handlers.Place.LOG,
-                        (name, micros) -> keys.newStamp(name.name(), micros));
+        this.machine = machine;
+        EntityStore store =
+                new KeyspaceStore(
+                        keys, (name, micros) -> keys.newStamp(name.name(), micros), _ -> null);
+        writes = new EntityWrites(handlers, store, Handlers.Place.LOG, notes);
         keys.changes().includeEntities();
     }
 
@@ -41,7 +44,11 @@ final class EntityProgram implements RowProgram {
 
     @Override
     public Bytes apply(StateMachine.Command command) {
-        if (!(EntityRequest.decode(command.command()) instanceof EntityRequest.Call call)) {
+        EntityRequest request = EntityRequest.decode(command.command());
+        if (request instanceof EntityRequest.Delete) {
+            return EffectCommands.STALE;
+        }
+        if (!(request instanceof EntityRequest.Call call)) {
             throw new UnknownCommand("entry " + command.index() + " is no message of an entity");
         }
         return writes.apply(call, command.stampMicros()).encode();
@@ -49,7 +56,7 @@ final class EntityProgram implements RowProgram {
 
     @Override
     public void fireTimers(long stampMicros, int max) {
-        writes.fireTimers(stampMicros, max);
+        writes.fireTimers(stampMicros, max, () -> keys.entities().due(stampMicros));
     }
 
     @Override
@@ -58,10 +65,7 @@ final class EntityProgram implements RowProgram {
         Supplier<ReadHandle> entity =
                 () -> handlers.open(request, keys.entities().source(), keys.rows(), logMicros);
         return switch (request) {
-            case EntityRequest.Call call ->
-                    Handlers.unlessUnsupported(() ->
-                                    handlers.execute(call, entity.get(), Handlers.Place.REPLICA))
-                            .encode();
+            case EntityRequest.Call call -> machine.get().read(call, logMicros);
             case EntityRequest.Show show ->
                     Handlers.unlessUnsupported(
                                     () -> EntityJson.of(entity.get(), show.elementsMax()))
@@ -72,6 +76,8 @@ final class EntityProgram implements RowProgram {
                             .next(Bytes.utf8(follow.key()), follow.request(), keys.status().index())
                             .encode();
             case EntityRequest.Locate _ -> Bytes.EMPTY;
+            case EntityRequest.Delete _ ->
+                    throw new IllegalArgumentException("a deletion is no query");
         };
     }
 

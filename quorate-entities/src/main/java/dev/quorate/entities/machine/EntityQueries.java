@@ -1,6 +1,8 @@
 package dev.quorate.entities.machine;
 
 import dev.quorate.entity.EntitySize;
+import dev.quorate.kv.keyspace.EntityHead;
+import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;
@@ -12,20 +14,33 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.VShardSet;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// The functions with which a node reads the entities of all groups.
 final class EntityQueries {
+    private static final Codec<Map.Entry<String, Bytes>> ROWS =
+            Formats.of(
+                    (out, row) -> out.text(row.getKey()).bytes(row.getValue()),
+                    in -> Map.entry(in.text(), in.bytes()));
+
     /// See [EntityHost#scan].
     static final ScanOperation<FrozenEntities, Bytes, Map.Entry<String, Bytes>> EACH =
-            new Each(
-                    "quorate.entities.each",
-                    FrozenEntities.class,
-                    Formats.BYTES,
-                    Formats.of(
-                            (out, row) -> out.text(row.getKey()).bytes(row.getValue()),
-                            in -> Map.entry(in.text(), in.bytes())));
+            new Each("quorate.entities.each", FrozenEntities.class, Formats.BYTES, ROWS);
+
+    /// See [EntityHost#keys].
+    static final ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> KEYS =
+            new Heads("quorate.entities.keys", type -> type, _ -> Bytes.EMPTY);
+
+    /// See [EntityHost#failedTimers].
+    static final ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> FAILED_TIMERS =
+            new Heads(
+                    "quorate.entities.failed-timers",
+                    EntityName::failedTimersOf,
+                    head -> Objects.requireNonNull(head.value()));
 
     /// See [EntityHost#sizesOfGroups].
     static final GatherOperation<GroupState, Long, SortedMap<String, EntitySize>> SIZES =
@@ -55,6 +70,32 @@ final class EntityQueries {
         public Iterator<Map.Entry<String, Bytes>> run(
                 FrozenEntities view, VShardSet vshards, Bytes request, Budget budget) {
             return view.askEach(request, vshards, budget);
+        }
+    }
+
+    /// @param storedType gives the type of the listed heads from that in the request
+    private record Heads(
+            String name, UnaryOperator<String> storedType, Function<EntityHead, Bytes> valueOf)
+            implements ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> {
+        @Override
+        public Class<FrozenEntities> viewType() {
+            return FrozenEntities.class;
+        }
+
+        @Override
+        public Codec<String> requests() {
+            return Formats.TEXT;
+        }
+
+        @Override
+        public Codec<Map.Entry<String, Bytes>> results() {
+            return ROWS;
+        }
+
+        @Override
+        public Iterator<Map.Entry<String, Bytes>> run(
+                FrozenEntities view, VShardSet vshards, String type, Budget budget) {
+            return view.list(storedType.apply(type), valueOf, vshards, budget);
         }
     }
 

@@ -1,5 +1,8 @@
 package dev.quorate.entities.machine;
 
+import dev.quorate.api.Outcome;
+import dev.quorate.api.UnknownCommand;
+import dev.quorate.entities.machine.Handlers.Place;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityException.Kind;
 import dev.quorate.entity.EntityLimits;
@@ -7,18 +10,20 @@ import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityRequest.Call;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.entity.wire.EventContent;
+import dev.quorate.entity.wire.TimerFailure;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityName;
-import dev.quorate.kv.keyspace.KeyChanges;
-import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.node.RejectedException;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.Hash64;
+import dev.quorate.types.KeySlot;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Applies writes and timers to rows, each completely or not at all (rule K2). Not thread-safe.
 final class EntityWrites {
@@ -26,27 +31,24 @@ final class EntityWrites {
     private static final int TICK_COLLECTIONS_MAX = 1_024 - EntityLimits.NEW_COLLECTIONS;
 
     private final Handlers handlers;
-    private final Keyspace keys;
-    private final Handlers.Place place;
-    private final Stamps stamps;
+    private final EntityStore store;
+    private final Place place;
+    private final TimerNotes notes;
 
     // the work of the present tick
     private long usedBytes;
     private int newCollections;
 
-    /// Gives new collections their stamps.
-    interface Stamps {
-        long next(EntityName name, long micros);
-    }
-
-    EntityWrites(Handlers handlers, Keyspace keys, Handlers.Place place, Stamps stamps) {
+    EntityWrites(Handlers handlers, EntityStore store, Place place, TimerNotes notes) {
         this.handlers = handlers;
-        this.keys = keys;
+        this.store = store;
         this.place = place;
-        this.stamps = stamps;
+        this.notes = notes;
     }
 
     /// Executes a write, unless its idempotency key has a result.
+    ///
+    /// @throws RejectedException if its changes must wait; the store must then be discarded
     EntityResult apply(Call call, long micros) {
         EntityName name = EntityName.of(call.type(), call.key());
         EntityRequest.Once once = call.once();
@@ -54,7 +56,7 @@ final class EntityWrites {
             return execute(call, name, micros);
         }
         EntityName row = name.result(once.key());
-        EntityHead kept = keys.entities().head(row);
+        EntityHead kept = store.head(row);
         long digest = Hash64.of(Hash64.of(Bytes.utf8(call.message())), Hash64.of(call.payload()));
         Bytes first = kept.value();
         if (first != null && kept.timerMicros() > micros) {
@@ -69,40 +71,106 @@ final class EntityWrites {
                                             + call.type()
                                             + ": use a new key"));
         }
+        String full = store.growthRefusal(name);
+        long sizeBefore = full == null ? 0 : sizeOf(store.head(name));
         EntityResult result = execute(call, name, micros);
-        keys.entities()
-                .replace(
-                        row,
-                        kept,
-                        new EntityHead(
-                                micros + once.keptMicros(),
-                                1,
-                                List.of(),
-                                new BytesWriter().i64(digest).bytes(result.encode()).finish()));
+        if (place != Place.LOG && Handlers.isTemporary(result)) {
+            return result;
+        }
+        if (full != null && sizeOf(store.head(name)) >= sizeBefore) {
+            throw rejection(Outcome.Code.OVERLOADED, full); // the kept result would add data
+        }
+        store.replace(
+                row,
+                kept,
+                new EntityHead(
+                        micros + once.keptMicros(),
+                        1,
+                        List.of(),
+                        new BytesWriter().i64(digest).bytes(result.encode()).finish()));
         return result;
     }
 
     private EntityResult execute(Call call, EntityName name, long micros) {
-        EntityHead head = keys.entities().head(name);
-        if (head.timerMicros() <= micros) {
+        EntityHead head = store.head(name);
+        // on the leader, the timer is an effect of its own
+        if (head.timerMicros() <= micros && place != Place.LEADER) {
             head = fire(name, head, micros);
         }
         WriteHandle handle = open(name, head, micros);
         handle.needs(call.version());
-        EntityResult result = atomically(() -> handlers.execute(call, handle, place));
+        EntityResult result = store.atomically(() -> handlers.execute(call, handle, place));
         if (result instanceof EntityResult.Value(Bytes reply)) {
-            keys.entities().replace(name, head, handle.head());
-            keys.changes()
-                    .replay(
-                            KeyChanges.Feed.ENTITIES,
-                            name.name(),
-                            EventContent.written(call, micros, reply));
+            EntityHead next = handle.head();
+            // a transaction waits for the version itself; the sender has waited for that of the
+            // call
+            int known =
+                    place == Place.LEADER
+                            ? Math.max(head.version(), call.version())
+                            : next.version();
+            RejectedException obstacle = obstacle(name, head, next, known);
+            if (obstacle != null) {
+                throw obstacle;
+            }
+            replace(name, head, next);
+            store.report(name, EventContent.written(call, micros, reply));
         }
         return result;
     }
 
+    /// Why a handler's changes cannot be stored now (rules E10 and E12); null if they can.
+    ///
+    /// @param activeVersion a version of the type that is known to be active
+    private @Nullable RejectedException obstacle(
+            EntityName name, EntityHead old, EntityHead next, int activeVersion) {
+        if (next.version() > activeVersion
+                && !handlers.context().get().isActive(name.type(), next.version())) {
+            return rejection(
+                    Outcome.Code.UNSUPPORTED,
+                    "the handler stores a field of version %d of entity %s, which is not active yet: complete the rollout, or let the handler ask isActive(%d) first"
+                            .formatted(next.version(), name.type(), next.version()));
+        }
+        String full = sizeOf(next) > sizeOf(old) ? store.growthRefusal(name) : null;
+        return full == null ? null : rejection(Outcome.Code.OVERLOADED, full);
+    }
+
+    private static long sizeOf(EntityHead head) {
+        return head.isAbsent() ? 0 : 1 + head.bytes();
+    }
+
+    static RejectedException rejection(Outcome.Code code, String sentence) {
+        return new RejectedException(
+                new Outcome.Rejected(code, Outcome.Retry.LATER, /* leader= */ null, sentence));
+    }
+
+    /// Stores a head. A timer that has ended, or was replaced, does not fail any more.
+    private void replace(EntityName name, EntityHead old, EntityHead next) {
+        store.replace(name, old, next);
+        if (old.timerMicros() != Cell.NEVER && old.timerMicros() != next.timerMicros()) {
+            EntityName row = name.failedTimer();
+            EntityHead failure = store.head(row);
+            if (!failure.isAbsent()) {
+                store.replace(row, failure, EntityHead.ABSENT);
+                notes.ended(name);
+            }
+        }
+    }
+
+    /// Removes an entity without its type.
+    ///
+    /// @return whether it existed
+    boolean delete(EntityName name) {
+        EntityHead head = store.head(name);
+        head.parts()
+                .forEach(part -> store.removeLater(name.slot() / KeySlot.PER_VSHARD, part.stamp()));
+        replace(name, head, EntityHead.ABSENT);
+        return !head.isAbsent();
+    }
+
     /// Fires due timers in the order of time and name, as many as one entry may (rule K6).
-    void fireTimers(long micros, int max) {
+    ///
+    /// @param due gives the next one; null for none
+    void fireTimers(long micros, int max, Supplier<@Nullable EntityName> due) {
         usedBytes = 0;
         newCollections = 0;
         for (int fired = 0;
@@ -110,36 +178,105 @@ final class EntityWrites {
                         && usedBytes < EntityLimits.WRITTEN_BYTES
                         && newCollections <= TICK_COLLECTIONS_MAX;
                 fired++) {
-            EntityName name = keys.entities().due(micros);
+            EntityName name = due.get();
             if (name == null) {
                 return;
             }
-            EntityHead head = keys.entities().head(name);
-            usedBytes += Objects.requireNonNullElse(head.value(), Bytes.EMPTY).length();
-            if (name.isResult()) {
-                keys.entities().replace(name, head, EntityHead.ABSENT);
-            } else {
-                var _ = fire(name, head, micros);
-            }
+            fireTimer(name, micros);
+        }
+    }
+
+    /// Fires a timer that is due, or removes a result that has expired.
+    void fireTimer(EntityName name, long micros) {
+        EntityHead head = store.head(name);
+        usedBytes += Objects.requireNonNullElse(head.value(), Bytes.EMPTY).length();
+        if (name.isResult()) {
+            store.replace(name, head, EntityHead.ABSENT);
+        } else {
+            var _ = fire(name, head, micros);
         }
     }
 
     /// @return the entity afterwards
     private EntityHead fire(EntityName name, EntityHead head, long micros) {
+        // a transaction of an older cluster treats timers as its log does
+        boolean retries =
+                place == Place.LEADER
+                        || (place == Place.COPY && handlers.context().get().hasEffects());
         EntityHead next = head.withTimer(Cell.NEVER);
-        WriteHandle handle = open(name, next, micros);
-        if (atomically(() -> handlers.fire(handle)) instanceof EntityResult.Value) {
-            next = handle.head();
-            keys.changes()
-                    .replay(
-                            KeyChanges.Feed.ENTITIES,
-                            name.name(),
-                            EventContent.fired(name.type(), micros));
+        WriteHandle handle;
+        EntityResult result;
+        try {
+            WriteHandle opened = open(name, next, micros);
+            handle = opened;
+            result =
+                    store.atomically(() ->
+                            retries ? fireOrFail(opened, head) : handlers.fire(opened, Place.LOG));
+        } catch (UnknownCommand unreadable) {
+            if (!retries) {
+                throw unreadable;
+            }
+            return postpone(name, micros, Handlers.unreadable(unreadable));
         }
-        keys.entities().replace(name, head, next);
         usedBytes += handle.guard.usedBytes();
         newCollections += handle.newCollections();
+        String dropped = "Dropped the timer of " + handle.type;
+        switch (result) {
+            case EntityResult.Value _ -> {
+                next = handle.head();
+                store.report(name, EventContent.fired(name.type(), micros));
+            }
+            case EntityResult.Failed(EntityException error) when retries -> {
+                return postpone(name, micros, error);
+            }
+            case EntityResult.Failed(EntityException error) ->
+                    handlers.report(dropped, name, error);
+            case EntityResult.Refused refused ->
+                    handlers.report(dropped, name, refused.toRefusal(handle.type.formats()));
+            case EntityResult.Unsupported _ ->
+                    throw new IllegalStateException("no result of a timer");
+        }
+        replace(name, head, next);
         return next.isAbsent() ? EntityHead.ABSENT : next;
+    }
+
+    /// Every obstacle is a result, so that the store discards the timer's elements.
+    private EntityResult fireOrFail(WriteHandle handle, EntityHead head) {
+        try {
+            EntityResult result = handlers.fire(handle, place);
+            RejectedException obstacle =
+                    result instanceof EntityResult.Value
+                            ? obstacle(handle.name, head, handle.head(), head.version())
+                            : null;
+            return obstacle == null
+                    ? result
+                    : new EntityResult.Failed(
+                            new EntityException(
+                                    Kind.HANDLER_FAILED, obstacle.outcome().sentence()));
+        } catch (UnknownCommand unreadable) {
+            return new EntityResult.Failed(Handlers.unreadable(unreadable));
+        }
+    }
+
+    /// Sets a timer that has failed to the time of its next attempt (rule E9).
+    ///
+    /// @return the entity afterwards
+    EntityHead postpone(EntityName name, long micros, EntityException error) {
+        EntityHead head = store.head(name);
+        EntityName row = name.failedTimer();
+        EntityHead earlier = store.head(row);
+        TimerFailure failure =
+                TimerFailure.after(
+                        earlier.value() == null ? null : TimerFailure.decode(earlier.value()),
+                        head.timerMicros(),
+                        micros,
+                        String.valueOf(error.getMessage()));
+        EntityHead next = head.withTimer(failure.retryMicros());
+        store.replace(name, head, next);
+        store.replace(row, earlier, new EntityHead(Cell.NEVER, 1, List.of(), failure.encode()));
+        notes.failed(name, failure.cause());
+        handlers.report("Exception in the timer of entity " + name.type(), name, error);
+        return next;
     }
 
     private WriteHandle open(EntityName name, EntityHead head, long micros) {
@@ -147,12 +284,10 @@ final class EntityWrites {
                 handlers.type(name.type()),
                 name,
                 head,
-                keys,
-                () -> stamps.next(name, micros),
+                store,
+                version ->
+                        place != Place.LOG
+                                && handlers.context().get().isActive(name.type(), version),
                 micros);
-    }
-
-    private EntityResult atomically(Supplier<EntityResult> handler) {
-        return keys.atomically(handler, result -> result instanceof EntityResult.Value);
     }
 }

@@ -18,6 +18,9 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The entities of a group at one moment, for snapshots and for reads of all keys. Thread-safe.
@@ -31,24 +34,34 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
     private final Handlers handlers;
     private final FrozenRows frozen;
 
-    FrozenEntities(Handlers handlers, FrozenRows frozen) {
+    private final EntityMachine machine;
+    private final long micros;
+    // this object, and the detached handlers that read it
+    private final AtomicInteger users = new AtomicInteger(1);
+
+    /// @param micros the time of its reads
+    FrozenEntities(EntityMachine machine, Handlers handlers, FrozenRows frozen, long micros) {
+        this.machine = machine;
         this.handlers = handlers;
         this.frozen = frozen;
+        this.micros = micros;
     }
 
+    /// Only on the group's lane.
     @Override
     public Bytes read(Bytes query, SlotSet mask) {
-        Call call = callIn(query);
-        return Handlers.unlessUnsupported(() ->
-                        handlers.execute(
-                                call,
-                                handlers.open(
-                                        call,
-                                        frozen.view(),
-                                        frozen.rows(),
-                                        frozen.status().stampMicros()),
-                                Handlers.Place.COPY))
-                .encode();
+        return machine.read(
+                callIn(query),
+                frozen.view(),
+                frozen.rows(),
+                this::share,
+                micros,
+                Handlers.Place.COPY);
+    }
+
+    private LaneCall.View share() {
+        users.incrementAndGet();
+        return new LaneCall.View(frozen.view(), this::close);
     }
 
     private static Call callIn(Bytes query) {
@@ -60,11 +73,37 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
 
     /// Asks each entity of the call's type in some vShards.
     Iterator<Map.Entry<String, Bytes>> askEach(Bytes query, VShardSet mask, Budget budget) {
-        return new Results(callIn(query), mask, budget);
+        Call call = callIn(query);
+        return new Results(call.type(), (name, head) -> ask(call, name, head), mask, budget);
+    }
+
+    /// Lists the heads of a type, without its classes.
+    ///
+    /// @param valueOf gives what is listed for a head
+    Iterator<Map.Entry<String, Bytes>> list(
+            String type, Function<EntityHead, Bytes> valueOf, VShardSet mask, Budget budget) {
+        return new Results(type, (_, head) -> valueOf.apply(head), mask, budget);
+    }
+
+    private @Nullable Bytes ask(Call call, EntityName name, EntityHead head) {
+        EntityResult result =
+                Handlers.unlessUnsupported(() ->
+                        handlers.execute(
+                                call,
+                                new ReadHandle(
+                                        handlers.type(call.type()),
+                                        name,
+                                        head,
+                                        frozen.view(),
+                                        frozen.rows(),
+                                        micros),
+                                Handlers.Place.COPY));
+        return result.equals(NOTHING) ? null : result.encode();
     }
 
     private final class Results implements Iterator<Map.Entry<String, Bytes>> {
-        private final Call call;
+        private final String type;
+        private final BiFunction<EntityName, EntityHead, @Nullable Bytes> results;
         private final VShardSet mask;
         private final Budget budget;
         private final ArrayDeque<Map.Entry<Bytes, Bytes>> heads = new ArrayDeque<>();
@@ -76,8 +115,14 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
         private long pageBytes;
         private Map.@Nullable Entry<String, Bytes> next;
 
-        Results(Call call, VShardSet mask, Budget budget) {
-            this.call = call;
+        /// @param results gives null to leave an entity out
+        Results(
+                String type,
+                BiFunction<EntityName, EntityHead, @Nullable Bytes> results,
+                VShardSet mask,
+                Budget budget) {
+            this.type = type;
+            this.results = results;
             this.mask = mask;
             this.budget = budget;
             vshard = mask.next(0);
@@ -90,7 +135,7 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
                 if (heads.isEmpty()) {
                     readPage();
                 } else {
-                    ask(heads.remove());
+                    visit(heads.remove());
                 }
             }
             return next != null;
@@ -100,15 +145,14 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
             // the type ends with a zero byte
             Bytes start =
                     from == null
-                            ? frozen.rows()
-                                    .entityFrom(vshard, EntityName.of(call.type(), "").encode())
+                            ? frozen.rows().entityFrom(vshard, EntityName.of(type, "").encode())
                             : from;
             from = null;
             pageBytes = 0;
             frozen.view()
                     .scan(
                             start,
-                            frozen.rows().entityFrom(vshard, Bytes.utf8(call.type() + "\1")),
+                            frozen.rows().entityFrom(vshard, Bytes.utf8(type + "\1")),
                             (row, head) -> {
                                 heads.add(Map.entry(row, head));
                                 pageBytes += head.length();
@@ -121,21 +165,10 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
             vshard = from == null ? mask.next(vshard + 1) : vshard;
         }
 
-        private void ask(Map.Entry<Bytes, Bytes> head) {
+        private void visit(Map.Entry<Bytes, Bytes> head) {
             EntityName name = Rows.entityOf(head.getKey());
-            EntityResult result =
-                    Handlers.unlessUnsupported(() ->
-                            handlers.execute(
-                                    call,
-                                    new ReadHandle(
-                                            handlers.type(call.type()),
-                                            name,
-                                            EntityHead.decode(head.getValue()),
-                                            frozen.view(),
-                                            frozen.rows(),
-                                            frozen.status().stampMicros()),
-                                    Handlers.Place.COPY));
-            next = result.equals(NOTHING) ? null : Map.entry(name.name().toUtf8(), result.encode());
+            Bytes result = results.apply(name, EntityHead.decode(head.getValue()));
+            next = result == null ? null : Map.entry(name.name().toUtf8(), result);
         }
 
         @Override
@@ -151,6 +184,8 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
 
     @Override
     public void close() {
-        frozen.close();
+        if (users.decrementAndGet() == 0) {
+            frozen.close();
+        }
     }
 }

@@ -15,6 +15,8 @@ import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.message.Refusal;
+import dev.quorate.node.boundary.HandlerScope;
+import dev.quorate.node.call.HandlerContext;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.PrintableText;
 import java.util.ArrayList;
@@ -22,19 +24,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Calls the application's handlers, and turns their endings into results. Thread-safe.
 ///
 /// @param types by name
 /// @param code receives the failures of handlers
-record Handlers(Map<String, EntityType> types, Supplier<UserCode> code) {
+record Handlers(
+        Map<String, EntityType> types, Supplier<UserCode> code, Supplier<HandlerContext> context) {
+    private static final int KEY_LENGTH_MAX = 100;
     private static final int DETAIL_LENGTH_MAX = 1_000;
 
     /// Where a handler runs.
     enum Place {
-        /// On every replica. The message of an exception may differ between JVMs, so it is only
-        /// logged.
+        /// On every replica, before the group's marker. The message of an exception may differ
+        /// between JVMs, so it is only logged.
         LOG,
+        /// On the leader, for an effect.
+        LEADER,
         /// On one replica, where a read may wait for a change.
         REPLICA,
         /// On a copy or a view, which does not change.
@@ -84,6 +91,9 @@ record Handlers(Map<String, EntityType> types, Supplier<UserCode> code) {
     }
 
     /// Executes a message.
+    ///
+    /// @throws UnknownCommand if this program cannot read it; except on the leader, also if it
+    ///   cannot read the entity
     EntityResult execute(Call call, ReadHandle handle, Place place) {
         EntityType.Handler handler = of(call);
         if (handler.isWrite() != handle instanceof WriteHandle) {
@@ -92,48 +102,103 @@ record Handlers(Map<String, EntityType> types, Supplier<UserCode> code) {
                             + call.message()
                             + " is a read in one program and a write in another");
         }
+        String what = handler.messages().what();
         Object message = handler.messages().decode(call.payload());
-        return run(
-                handler.messages().what(),
-                handle,
-                place,
-                () -> handler.replies().encode(handler.code().apply(handle, message)));
+        EntityResult result;
+        try {
+            result =
+                    run(
+                            what,
+                            handle,
+                            place,
+                            () -> handler.replies().encode(handler.code().apply(handle, message)));
+        } catch (UnknownCommand unreadable) {
+            if (place == Place.REPLICA) {
+                report("Exception in " + what, handle.name, unreadable(unreadable));
+            }
+            if (place != Place.LEADER) {
+                throw unreadable;
+            }
+            result = new EntityResult.Failed(unreadable(unreadable));
+        }
+        // a run on a copy may be discarded, so its caller reports it
+        if (result instanceof EntityResult.Failed(EntityException error)
+                && error.getCause() != null
+                && place != Place.COPY) {
+            report("Exception in " + what, handle.name, error);
+        }
+        return result;
     }
 
-    /// Executes the handler of a timer, and reports it unless it succeeds.
-    EntityResult fire(WriteHandle handle) {
+    /// Executes the handler of a timer.
+    ///
+    /// @throws UnknownCommand if this program lacks it, or cannot read the entity
+    EntityResult fire(WriteHandle handle, Place place) {
         Consumer<EntityHandle<Object>> handler = handle.type.timer();
         if (handler == null) {
             throw new UnknownCommand(
                     "a timer of " + handle.type + " is due, and this node has no handler for it");
         }
-        String what = "the timer of " + handle.type;
-        EntityResult result =
-                run(
-                        what,
-                        handle,
-                        Place.COPY,
-                        () -> {
-                            handler.accept(handle);
-                            return Bytes.EMPTY;
-                        });
-        Throwable cause =
-                switch (result) {
-                    case EntityResult.Failed(EntityException error) -> error;
-                    case EntityResult.Refused refused -> refused.toRefusal(handle.type.formats());
-                    case EntityResult.Value _, EntityResult.Unsupported _ -> null;
-                };
-        if (cause != null) {
-            String key = PrintableText.line(handle.name.name().toUtf8());
-            code.get()
-                    .accept(
-                            "Dropped " + what,
-                            new EntityException(
-                                    Kind.HANDLER_FAILED,
-                                    "key " + key + ": " + cause.getMessage(),
-                                    cause));
-        }
-        return result;
+        return run(
+                "the timer of " + handle.type,
+                handle,
+                place,
+                () -> {
+                    handler.accept(handle);
+                    return Bytes.EMPTY;
+                });
+    }
+
+    /// The failure of a call whose entity this program cannot read (rule E10).
+    static EntityException unreadable(UnknownCommand cause) {
+        return new EntityException(
+                Kind.UNSTORABLE,
+                "run a program that can read this entity, or remove it with `quorate entity"
+                        + " --delete`: "
+                        + shortened(String.valueOf(cause.getMessage())),
+                cause);
+    }
+
+    /// Whether a failure depends on this program or JVM, so that an idempotency key must not keep
+    /// it.
+    static boolean isTemporary(EntityResult result) {
+        return result instanceof EntityResult.Failed(EntityException error)
+                && (error.getCause() instanceof UnknownCommand
+                        || error.getCause() instanceof VirtualMachineError
+                        || error.getCause() instanceof LinkageError);
+    }
+
+    /// Reports a failure to the log and to `health`, with the key.
+    void report(String event, EntityName name, RuntimeException error) {
+        Throwable cause = error.getCause();
+        // the caller's result at apply leaves the message of the cause out
+        String detail =
+                cause == null
+                                || String.valueOf(error.getMessage())
+                                        .contains(String.valueOf(messageOf(cause)))
+                        ? ""
+                        : ": " + UserCode.describe(cause);
+        code.get()
+                .accept(
+                        event,
+                        new KeyFailure(
+                                keyOf(name) + ": " + error.getMessage() + detail,
+                                cause == null ? error : cause));
+    }
+
+    private static @Nullable String messageOf(Throwable failure) {
+        return UserCode.UNREPORTED.<@Nullable String>call(
+                "getMessage", failure::getMessage, _ -> null);
+    }
+
+    /// Such as `key ada`.
+    static String keyOf(EntityName name) {
+        String key = name.name().toUtf8();
+        return "key "
+                + PrintableText.line(
+                        key.length() > KEY_LENGTH_MAX
+                                ? key.substring(0, KEY_LENGTH_MAX) + "…"
+                                : key);
     }
 
     private EntityResult run(String what, ReadHandle handle, Place place, Supplier<Bytes> handler) {
@@ -142,66 +207,73 @@ record Handlers(Map<String, EntityType> types, Supplier<UserCode> code) {
                 code.get()
                         .call(
                                 what,
-                                handler,
+                                place == Place.LOG
+                                        ? handler
+                                        : () ->
+                                                HandlerScope.call(
+                                                        handle.guard::requireNoClusterCall,
+                                                        handler),
                                 failure -> {
                                     thrown.add(failure);
                                     return Bytes.EMPTY;
                                 });
-        EntityException misuse = handle.guard.close();
-        thrown.forEach(UserCode::requireDeterministic);
+        EntityException misuse;
+        try {
+            misuse = handle.guard.close();
+            thrown.forEach(UserCode::requireDeterministic);
+        } catch (VirtualMachineError | LinkageError ofJvm) {
+            if (place == Place.LOG) {
+                throw ofJvm;
+            }
+            return threw(what, ofJvm, place);
+        }
         if (misuse != null) {
-            return failed(what, misuse, place);
+            return new EntityResult.Failed(misuse);
         }
-        if (thrown.isEmpty()) {
-            return new EntityResult.Value(reply);
-        }
-        return switch (thrown.getFirst()) {
-            case Refusal refusal -> refused(what, handle.type, refusal, place);
+        return thrown.isEmpty()
+                ? new EntityResult.Value(reply)
+                : resultOf(what, handle.type, thrown.getFirst(), place);
+    }
+
+    private static EntityResult resultOf(
+            String what, EntityType type, Throwable thrown, Place place) {
+        return switch (thrown) {
+            case Refusal refusal -> refused(type, refusal);
             case NotYet later when place == Place.REPLICA -> throw later;
             case NotYet _ ->
-                    failed(
-                            what,
+                    new EntityResult.Failed(
                             new EntityException(
                                     Kind.HANDLER_FAILED,
                                     what
                                             + " threw NotYet, but only a read outside of"
-                                            + " transactions, snapshots and askEach can wait"),
-                            place);
-            case EntityException typed -> failed(what, typed, place);
-            case Throwable other ->
-                    failed(
-                            what,
-                            new EntityException(
-                                    Kind.HANDLER_FAILED,
-                                    "the handler for " + what + " threw " + describe(other, place),
-                                    other),
-                            place);
+                                            + " transactions, snapshots and askEach can wait"));
+            case EntityException typed -> new EntityResult.Failed(typed);
+            case Throwable other -> threw(what, other, place);
         };
     }
 
-    private static String describe(Throwable failure, Place place) {
-        if (place == Place.LOG) {
-            return failure.getClass().getSimpleName()
-                    + "; the logs of its replicas have the stack trace";
-        }
-        String text = UserCode.describe(failure);
+    static EntityResult.Failed threw(String what, Throwable failure, Place place) {
+        String text =
+                place == Place.LOG
+                        ? failure.getClass().getSimpleName()
+                                + "; the logs of its replicas have the stack trace"
+                        : shortened(UserCode.describe(failure));
+        return new EntityResult.Failed(
+                new EntityException(
+                        Kind.HANDLER_FAILED,
+                        "the handler for " + what + " threw " + text,
+                        failure));
+    }
+
+    private static String shortened(String text) {
         return text.substring(0, Math.min(text.length(), DETAIL_LENGTH_MAX));
     }
 
-    private EntityResult refused(String what, EntityType type, Refusal refusal, Place place) {
+    private static EntityResult refused(EntityType type, Refusal refusal) {
         try {
             return EntityResult.Refused.of(type.name(), type.formats(), refusal);
         } catch (EntityException unstorable) {
-            return failed(what, unstorable, place);
+            return new EntityResult.Failed(unstorable);
         }
-    }
-
-    private EntityResult failed(String what, EntityException error, Place place) {
-        Throwable cause = error.getCause();
-        // a run on a copy may be discarded, so its caller reports it
-        if (cause != null && place != Place.COPY) {
-            code.get().failed(what, cause);
-        }
-        return new EntityResult.Failed(error);
     }
 }

@@ -7,13 +7,16 @@ import dev.quorate.boundary.UserCode;
 import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.kv.fetch.FetchedRows;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.machine.RowHost;
 import dev.quorate.kv.machine.RowMachine;
 import dev.quorate.kv.machine.RowStorage;
+import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.kv.transfer.RowWrites;
 import dev.quorate.node.call.EntityHost;
+import dev.quorate.node.call.HandlerContext;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.QueryFunction;
@@ -33,6 +36,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +47,10 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     private final @Nullable RowHost store;
     private final Supplier<RowStorage> opener;
     private final Set<EntityMachine> machines = ConcurrentHashMap.newKeySet();
+    private final Set<String> retired;
+    private final NodeHandlers node;
+    private volatile HandlerContext context = HandlerContext.ALONE;
+    private volatile int partBytes = RowEffect.PART_BYTES;
     private @Nullable RowStorage own;
     private boolean isClosed;
 
@@ -50,10 +58,59 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     /// @param opener opens these at their first use, when the node has checked and locked its
     ///   directory
     public HostedEntities(
-            Map<String, EntityType> types, @Nullable RowHost store, Supplier<RowStorage> opener) {
+            Map<String, EntityType> types,
+            Set<String> retired,
+            @Nullable RowHost store,
+            Supplier<RowStorage> opener) {
         this.types = types;
         this.store = store;
         this.opener = opener;
+        this.retired = retired;
+        node = new NodeHandlers(types, () -> context);
+    }
+
+    /// For a simulator, before the first machine opens.
+    ///
+    /// @param smallPartBytes in the place of [RowEffect#PART_BYTES]
+    /// @param endings runs the last step of each detached call, which may take long
+    public void simulate(int smallPartBytes, Executor endings) {
+        partBytes = smallPartBytes;
+        node.detached().endings = endings;
+    }
+
+    @Override
+    public void runIn(HandlerContext next) {
+        context = next;
+    }
+
+    @Override
+    public Set<String> retired() {
+        return retired;
+    }
+
+    @Override
+    public HandlerReport report() {
+        List<HandlerReport.FailedTimers> timers = new ArrayList<>();
+        String suffix = EntityName.failedTimersOf("");
+        sizes().forEach((name, size) -> {
+            if (name.endsWith(suffix) && size.count() > 0) {
+                String type = name.substring(0, name.length() - suffix.length());
+                timers.add(
+                        new HandlerReport.FailedTimers(
+                                type, size.count(), node.timers().latest(type)));
+            }
+        });
+        return new HandlerReport(node.detached().hung(), timers);
+    }
+
+    @Override
+    public ScanOperation<?, String, Map.Entry<String, Bytes>> keys() {
+        return EntityQueries.KEYS;
+    }
+
+    @Override
+    public ScanOperation<?, String, Map.Entry<String, Bytes>> failedTimers() {
+        return EntityQueries.FAILED_TIMERS;
     }
 
     private synchronized RowStorage storage() {
@@ -78,12 +135,15 @@ public final class HostedEntities implements EntityHost, QueryProvider {
 
     /// A machine with the programs of this node on other rows.
     public EntityMachine machine(RowMachine.Setup setup) {
-        return new EntityMachine(setup, types, store, machines::remove);
+        return new EntityMachine(setup, node, store, partBytes, machines::remove);
     }
 
     /// Messages that this node could not apply are refused while it leads.
     @Override
     public int versionOf(Bytes command) {
+        if (RowEffect.isCommand(command)) {
+            return UNKNOWN_VERSION; // only a leader creates these
+        }
         if (!EntityRequest.isOne(command)) {
             if (store != null) {
                 return store.versionOf(command);
@@ -93,9 +153,13 @@ public final class HostedEntities implements EntityHost, QueryProvider {
                     : ClusterFeature.ENTITIES.since();
         }
         try {
+            EntityRequest request = EntityRequest.decode(command);
+            if (request instanceof EntityRequest.Delete) {
+                return ClusterFeature.ENTITY_EFFECTS.since();
+            }
             boolean isWrite =
-                    EntityRequest.decode(command) instanceof EntityRequest.Call call
-                            && new Handlers(types, () -> UserCode.UNREPORTED).of(call).isWrite();
+                    request instanceof EntityRequest.Call call
+                            && node.reportingTo(() -> UserCode.UNREPORTED).of(call).isWrite();
             return isWrite ? ClusterFeature.ENTITIES.since() : UNKNOWN_VERSION;
         } catch (MalformedBytes | UnknownCommand _) {
             return UNKNOWN_VERSION;
@@ -111,7 +175,12 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     @Override
     public List<QueryFunction<?, ?>> functions() {
         List<QueryFunction<?, ?>> all =
-                new ArrayList<>(List.of(EntityQueries.EACH, EntityQueries.SIZES));
+                new ArrayList<>(
+                        List.of(
+                                EntityQueries.EACH,
+                                EntityQueries.SIZES,
+                                EntityQueries.KEYS,
+                                EntityQueries.FAILED_TIMERS));
         if (store != null) {
             all.addAll(store.functions());
         }
@@ -123,10 +192,23 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         return true;
     }
 
-    /// Nothing tells whether a message adds data, so only the writes of Redis are refused.
+    /// Only the effect of a message shows whether it adds data (rule E12).
     @Override
     public Optional<ReserveUser> reserveUser() {
-        return store == null ? Optional.empty() : store.reserveUser();
+        Optional<ReserveUser> redis = store == null ? Optional.empty() : store.reserveUser();
+        return Optional.of(
+                new ReserveUser() {
+                    @Override
+                    public boolean mayGrow(Bytes command) {
+                        return !EntityRequest.isOne(command)
+                                && redis.filter(user -> user.mayGrow(command)).isPresent();
+                    }
+
+                    @Override
+                    public void reclaimSpace(long freeBytes) {
+                        storage().engine().reclaimSpace(freeBytes);
+                    }
+                });
     }
 
     @Override
@@ -156,7 +238,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
 
     @Override
     public EntityHost.Copy copy(SlotAccess access, UserCode code) {
-        return new EntityCopy(new Handlers(types, () -> code), access);
+        return new EntityCopy(node.reportingTo(() -> code), node.timers(), access);
     }
 
     @Override

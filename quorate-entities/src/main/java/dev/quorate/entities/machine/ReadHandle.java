@@ -144,7 +144,9 @@ sealed class ReadHandle implements EntityView<Object> permits WriteHandle {
     /// The encoded value of an element; null if there is none.
     final @Nullable Bytes element(@Nullable Part part, Bytes key) {
         Bytes found =
-                part == null ? null : guard.<@Nullable Bytes>load(() -> stored.get(row(part, key)));
+                part == null
+                        ? null
+                        : guard.<@Nullable Bytes>access(() -> stored.get(row(part, key)));
         guard.read(found == null ? 0 : found.length());
         return found;
     }
@@ -170,7 +172,7 @@ sealed class ReadHandle implements EntityView<Object> permits WriteHandle {
                     found.add(Map.entry(key, element));
                     return found.size() < Math.min(range.count(), part.size());
                 };
-        return guard.load(() -> {
+        return guard.access(() -> {
             if (range.isDescending()) {
                 stored.scanBack(from, to, visitor);
             } else {

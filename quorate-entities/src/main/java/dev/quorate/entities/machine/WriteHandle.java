@@ -12,21 +12,19 @@ import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityHead.Part;
 import dev.quorate.kv.keyspace.EntityName;
-import dev.quorate.kv.keyspace.EntityRows;
-import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.types.Bytes;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The handle of a write or a timer. Elements go to the rows at once, under the caller's savepoint;
 /// the caller stores the [#head] if the handler succeeds.
 final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
-    private final EntityRows target;
-    private final LongSupplier stamps;
+    private final EntityStore target;
+    private final IntPredicate activeVersions;
 
     /// The stamps of collections whose last element this call has removed.
     private final Map<String, Long> emptied = new HashMap<>();
@@ -34,17 +32,17 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
     private int version;
     private int newCollections;
 
-    /// @param stamps gives the stamp of each new collection
+    /// @param activeVersions tests whether every node has a version of the type
     WriteHandle(
             EntityType type,
             EntityName name,
             EntityHead head,
-            Keyspace keys,
-            LongSupplier stamps,
+            EntityStore target,
+            IntPredicate activeVersions,
             long micros) {
-        super(type, name, head, keys.entities().source(), keys.rows(), micros);
-        this.stamps = stamps;
-        target = keys.entities();
+        super(type, name, head, target.source(), target.rows(), micros);
+        this.target = target;
+        this.activeVersions = activeVersions;
         version = head.version();
     }
 
@@ -66,6 +64,11 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
         Bytes encoded = format.encodeVerified(next);
         needs(format.codec().versionOf(next));
         return encoded;
+    }
+
+    @Override
+    public boolean isActive(int asked) {
+        return guard.use(() -> asked <= version || activeVersions.test(asked));
     }
 
     @Override
@@ -137,7 +140,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
                     "begins more than " + EntityLimits.NEW_COLLECTIONS + " collections");
         }
         newCollections++;
-        return new Part(collection, guard.load(stamps::getAsLong), 0, 0);
+        return new Part(collection, guard.load(() -> target.newStamp(name, micros)), 0, 0);
     }
 
     @Override

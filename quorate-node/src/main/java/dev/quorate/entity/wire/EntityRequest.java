@@ -78,6 +78,9 @@ public sealed interface EntityRequest {
     /// Asks for nothing but the position of the log.
     record Locate(String type, String key) implements EntityRequest {}
 
+    /// An operator removes the entity. No handler runs, and the type need not be hosted.
+    record Delete(String type, String key) implements EntityRequest {}
+
     /// The slot of the entity.
     default int slot() {
         return KeySlot.of(key().getBytes(StandardCharsets.UTF_8));
@@ -96,6 +99,7 @@ public sealed interface EntityRequest {
             case Follow follow -> follow.request().write(out.u8(1));
             case Show show -> out.u8(2).i32(show.elementsMax());
             case Locate _ -> out.u8(3);
+            case Delete _ -> out.u8(4);
         }
         return out.finish();
     }
@@ -123,7 +127,7 @@ public sealed interface EntityRequest {
         String key = in.text();
         String type = in.text();
         EntityRequest request =
-                switch (in.below(4)) {
+                switch (in.below(5)) {
                     case 0 ->
                             new Call(
                                     type,
@@ -134,7 +138,8 @@ public sealed interface EntityRequest {
                                     in.hasMore() ? new Once(in.text(), in.i64()) : null);
                     case 1 -> new Follow(type, key, WatchRequest.read(in));
                     case 2 -> new Show(type, key, in.i32());
-                    default -> new Locate(type, key);
+                    case 3 -> new Locate(type, key);
+                    default -> new Delete(type, key);
                 };
         in.end();
         return request;

@@ -2,6 +2,7 @@ package dev.quorate.node.call;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.boundary.HandlerScope;
 import dev.quorate.service.CommandRefused;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceAnswer;
@@ -24,6 +25,7 @@ public final class BodyScope {
 
     /// An inner call would wait for the locks of the outer one.
     public static void requireOutside() {
+        HandlerScope.requireOutside();
         if (CURRENT.isBound()) {
             throw new IllegalStateException(
                     "transactions and snapshots cannot be nested: use the parameter of the outer"

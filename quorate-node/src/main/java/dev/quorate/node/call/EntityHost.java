@@ -6,6 +6,7 @@ import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.node.transaction.Workspace;
@@ -14,6 +15,7 @@ import dev.quorate.query.ScanOperation;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.IntConsumer;
 
@@ -41,6 +43,22 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
 
     /// The hosted types by name.
     Map<String, EntityType> types();
+
+    /// The names of the types that this program has given up on purpose.
+    Set<String> retired();
+
+    /// Passes the node's side to the handlers.
+    void runIn(HandlerContext context);
+
+    /// The handlers that hang, and the timers that fail.
+    HandlerReport report();
+
+    /// Lists the keys of a type that need not be hosted, each with an empty value.
+    ScanOperation<?, String, Map.Entry<String, Bytes>> keys();
+
+    /// Lists the keys of a type whose timers fail, each with an encoded
+    /// [dev.quorate.entity.wire.TimerFailure].
+    ScanOperation<?, String, Map.Entry<String, Bytes>> failedTimers();
 
     /// The query with which a transaction first reads an entity.
     SlotBytes fetching(String type, String key);

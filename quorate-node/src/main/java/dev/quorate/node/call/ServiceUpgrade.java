@@ -17,6 +17,7 @@ import dev.quorate.service.ServiceHost;
 import dev.quorate.types.Backoff;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,11 +37,20 @@ import org.slf4j.LoggerFactory;
 
 /// Announces this node's services and their versions, and holds a request back until all nodes have
 /// what it needs. [ServiceVersions] decides. Thread-safe.
+///
+/// For entities it also checks the program against the stored shapes, before the node registers its
+/// start or runs a handler.
 public final class ServiceUpgrade implements ClientNode.Versions {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceUpgrade.class);
     private static final long POLL_NANOS = 20_000_000;
     private static final long REFUSED_PAUSE_NANOS = 5_000_000_000L;
     private static final Duration PROPOSAL = Duration.ofSeconds(2);
+
+    /// Interval at which a node with entities looks for first uses and activations by other nodes.
+    private static final long SHAPES_POLL_NANOS = 1_000_000_000;
+
+    /// After this time without group 0, handlers run although the program is not checked yet.
+    private static final long UNCHECKED_NANOS = 10_000_000_000L;
 
     /// Refusals in a row after which the registry is taken to be full. Single ones are caused by an
     /// outdated view.
@@ -66,6 +76,10 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     private long pauseNanos = POLL_NANOS;
     private long proposeAtNanos;
     private int refusals;
+    private final @Nullable ProgramShapes shapes;
+    private final long startedNanos;
+    // null until the program is checked; empty if it may run
+    private volatile @Nullable String shapeRefusal;
     private volatile boolean isHolding;
     private volatile boolean closed;
 
@@ -90,12 +104,81 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         hostsServices = factory instanceof ServiceHost || !hosted.isEmpty();
         noun = factory instanceof EntityHost ? "entity " : "service ";
         proposeAtNanos = scheduler.nanos();
+        startedNanos = proposeAtNanos;
+        shapes = factory instanceof EntityHost host ? new ProgramShapes(host) : null;
+        shapeRefusal = shapes == null ? "" : null;
+        if (factory instanceof EntityHost host) {
+            host.runIn(new Context());
+        }
+    }
+
+    /// The node, as its handlers see it.
+    private final class Context implements HandlerContext {
+        @Override
+        public boolean isActive(String type, int version) {
+            return admits(new Need(type, version, /* isWrite= */ true));
+        }
+
+        @Override
+        public boolean hasEffects() {
+            return ClusterFeature.ENTITY_EFFECTS.isIn(zero.view().version());
+        }
+
+        @Override
+        public String whySuspended() {
+            String refusal = shapeRefusal;
+            if (refusal != null) {
+                return refusal;
+            }
+            return scheduler.nanos() - startedNanos < UNCHECKED_NANOS
+                    ? "its node has not compared its program with the stored one yet"
+                    : "";
+        }
+
+        @Override
+        public @Nullable String growthRefusal(VShardId vshard) {
+            return zero.growthRefusal(vshard);
+        }
     }
 
     public void start() {
-        if (hostsServices) {
+        if (hostsServices || shapes != null) {
             pollSoon();
         }
+        if (shapes != null) {
+            pollShapesLater();
+        }
+    }
+
+    private void pollShapesLater() {
+        scheduler.after(
+                SHAPES_POLL_NANOS,
+                () -> {
+                    if (!closed) {
+                        pollSoon();
+                        pollShapesLater();
+                    }
+                });
+    }
+
+    /// Why this node's program must not run at all; empty if it may, or that is not known yet.
+    public String refusal() {
+        return Objects.requireNonNullElse(shapeRefusal, "");
+    }
+
+    /// Checks the program once the view has its announcement, and so is newer than the start.
+    ///
+    /// @return whether it may run
+    private boolean checkShapes(MetadataView view) {
+        if (shapeRefusal == null
+                && shapes != null
+                && view.founded()
+                && (refusals >= REFUSALS_MAX || announcements(view).isEmpty())) {
+            String refusal = shapes.refusal(view);
+            // that message is clearer, and its remedy the same
+            shapeRefusal = refusal.isEmpty() || trouble().isEmpty() ? refusal : trouble();
+        }
+        return "".equals(shapeRefusal);
     }
 
     public void close() {
@@ -106,8 +189,8 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     public synchronized boolean isAnnounced() {
         MetadataView view = zero.view();
         return !ClusterFeature.SERVICE_VERSIONS.isIn(view.version())
-                || refusals >= REFUSALS_MAX
-                || announcements(view).isEmpty();
+                || ((refusals >= REFUSALS_MAX || announcements(view).isEmpty())
+                        && checkShapes(view));
     }
 
     /// Why this node cannot apply the commands of others; empty if it can. Logs it the first time.
@@ -234,11 +317,14 @@ public final class ServiceUpgrade implements ClientNode.Versions {
                 .removeIf(one -> versions.activation(one.getKey(), one.getValue()) == null);
         wanted.forEach((service, version) ->
                 entries.add(Objects.requireNonNull(versions.activation(service, version))));
+        if (shapes != null && checkShapes(view)) {
+            entries.addAll(shapes.updates(view));
+        }
         boolean hasEntries = !closed && !entries.isEmpty();
         if (hasEntries && ClusterFeature.SERVICE_VERSIONS.isIn(view.version())) {
             propose(entries.getFirst());
         }
-        if (hasEntries || isHolding) {
+        if (hasEntries || isHolding || (shapeRefusal == null && !closed)) {
             pollSoon();
         }
     }

@@ -1,5 +1,6 @@
 package dev.quorate.node.health;
 
+import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.node.Cluster;
@@ -54,6 +55,8 @@ public final class HealthMonitor {
     private boolean hadCause;
     private volatile String whyClientsLeave = "";
     private volatile HostFacts.Source host = () -> HostFacts.NONE;
+
+    private volatile Supplier<@Nullable HandlerReport> handlers = () -> null;
 
     private record Gathering(long begunNanos, CompletableFuture<ProblemList> list) {}
 
@@ -161,6 +164,11 @@ public final class HealthMonitor {
         return whyClientsLeave;
     }
 
+    /// Sets the source of the troubles of entities' handlers.
+    public void handlers(Supplier<@Nullable HandlerReport> source) {
+        handlers = source;
+    }
+
     /// Sets the source of what only the program around the node has.
     public void host(HostFacts.Source source) {
         host = source;
@@ -198,7 +206,8 @@ public final class HealthMonitor {
                 facts.with(sample.certificates()),
                 failures.get(),
                 sample.relays(),
-                sample.conflicts());
+                sample.conflicts(),
+                handlers.get());
     }
 
     /// The problems of the cluster, at most three seconds old. Blocks for two seconds if a linked

@@ -3,6 +3,7 @@ package dev.quorate.node.health;
 import dev.quorate.core.GroupStatus;
 import dev.quorate.core.ReplicaProgress;
 import dev.quorate.enrolment.IdentityConflicts;
+import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.raft.RaftEffect;
 import dev.quorate.types.NodeId;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param failures recent ones of the application's code; null from older releases
 /// @param relays null from older releases
 /// @param conflicts null from older releases
+/// @param handlers null from older releases, and without entities
 public record HealthReport(
         long node,
         String state,
@@ -29,7 +31,8 @@ public record HealthReport(
         HostFacts host,
         @Nullable List<String> failures,
         @Nullable List<RelayedPeer> relays,
-        @Nullable List<IdentityConflicts.Conflict> conflicts) {
+        @Nullable List<IdentityConflicts.Conflict> conflicts,
+        @Nullable HandlerReport handlers) {
     /// A peer that the node reaches only through another node.
     ///
     /// @param millis for how long

@@ -54,7 +54,10 @@ public record Problem(
         DIRECTORY_COPIED,
         DIRECTORY_EMPTIED,
         SECOND_CLUSTER,
-        CLUSTER_ID_MISSING;
+        CLUSTER_ID_MISSING,
+        TIMERS_FAILING,
+        HANDLER_HUNG,
+        HANDLERS_REPLAYED;
 
         /// Such as `node-down`.
         public String label() {

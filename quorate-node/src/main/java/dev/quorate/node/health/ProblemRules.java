@@ -23,6 +23,7 @@ public final class ProblemRules {
         all.addAll(DiskSpaceProblems.of(evidence));
         all.addAll(GroupProblems.of(evidence));
         all.addAll(BackupProblems.of(evidence));
+        all.addAll(HandlerProblems.of(evidence));
         all.addAll(
                 StuckTransactions.problems(
                         reports.stream().flatMap(report -> report.waits().stream()).toList(), now));

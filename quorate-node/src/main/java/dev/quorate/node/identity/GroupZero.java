@@ -6,6 +6,7 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,11 @@ public interface GroupZero {
 
     /// Whether this node has exchanged hello with the other one on a link that is up.
     boolean linked(NodeId node);
+
+    /// See [dev.quorate.node.Cluster#growthRefusal].
+    default @Nullable String growthRefusal(VShardId vshard) {
+        return null;
+    }
 
     /// Proposes an entry and waits for the outcome, for some seconds at most.
     Outcome propose(MetadataEntry entry);

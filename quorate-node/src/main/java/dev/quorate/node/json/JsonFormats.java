@@ -79,6 +79,11 @@ public final class JsonFormats {
         this.fallback = fallback;
     }
 
+    /// A class as these formats see it: their modules change types such as `Optional`.
+    public JavaType typeOf(Use use, Class<?> type) {
+        return current.computeIfAbsent(use, this::currentMapper).constructType(type);
+    }
+
     /// The codec of a type.
     ///
     /// @param name what has that type, for messages

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -67,8 +68,11 @@ final class RemoteEntity implements RemoteTarget {
             declare(
                     handler.isWrite() ? writes : reads,
                     handler.messages().codec(),
-                    handler.name(),
+                    handler.type().getSimpleName(),
                     message -> (Message<?>) Objects.requireNonNull(message));
+            Map<String, Declared> kind = handler.isWrite() ? writes : reads;
+            Optional.ofNullable(kind.get(handler.type().getSimpleName()))
+                    .ifPresent(own -> kind.put(handler.name(), own));
         }
     }
 

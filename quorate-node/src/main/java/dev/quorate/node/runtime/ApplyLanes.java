@@ -115,6 +115,11 @@ public final class ApplyLanes {
             public void close(Moment now) {
                 worker.close(now);
             }
+
+            @Override
+            public boolean detachCall() {
+                return worker.detachCall();
+            }
         };
     }
 
@@ -122,6 +127,11 @@ public final class ApplyLanes {
     public void measureWith(ServiceMeter services) {
         meter = services;
         source.onOpen(services::opened);
+    }
+
+    /// See [MachineWorkers#saveAtStop].
+    public void saveAtStop() {
+        source.saveAtStop();
     }
 
     /// Lets the queries of this node borrow the views of the machines.

@@ -55,7 +55,9 @@ public final class Mailbox implements Completions {
 
     /// Like [#post], but results of entries and queries may wait until [#announceResults].
     public void postResult(NodeInput completion) {
-        if (completion instanceof NodeInput.Applied || completion instanceof NodeInput.Answered) {
+        if (completion instanceof NodeInput.Applied
+                || completion instanceof NodeInput.Answered
+                || completion instanceof NodeInput.Evaluated) {
             completions.offer(completion);
         } else {
             post(completion);

@@ -283,7 +283,7 @@ public final class MetadataPort
         return boundary;
     }
 
-    /// See [dev.quorate.node.Cluster#growthRefusal].
+    @Override
     public @Nullable String growthRefusal(VShardId vshard) {
         DiskAlerts alerts = full;
         GroupId group = alerts == null ? null : alerts.view().routing().groupOf(vshard);

@@ -9,6 +9,7 @@ import dev.quorate.core.NodeInput;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.WriteTimes;
+import dev.quorate.node.boundary.HandlerScope;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.read.GroupQuery;
 import dev.quorate.types.Bytes;
@@ -197,6 +198,7 @@ public final class RequestGateway {
 
     private CompletableFuture<Outcome> enter(
             long id, NodeInput input, Bytes payload, @Nullable Consumer<WriteTimes> times) {
+        HandlerScope.requireOutside();
         String why = closed.get();
         why = why.isEmpty() ? suspended.get() : why;
         if (!why.isEmpty()) {

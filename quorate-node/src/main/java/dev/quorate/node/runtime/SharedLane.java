@@ -1,10 +1,14 @@
 package dev.quorate.node.runtime;
 
+import dev.quorate.boundary.CallDetached;
 import dev.quorate.lane.LaneWorker;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.GroupTable;
 import dev.quorate.types.Moment;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -24,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// and only for machines that may change threads, as those of the store do. All workers flush at
 /// the same times.
 ///
+/// A handler of an entity may never return. Its worker can detach it: the worker then returns to
+/// the lane at once, and the thread is left to the handler (rule E13).
+///
 /// @param <T> one piece of work
 final class SharedLane<T> {
     /// The spare thread takes over when it sees the same call twice, at this interval.
@@ -35,6 +42,9 @@ final class SharedLane<T> {
     /// Most long calls at a time; a further one holds up the lane. A stalled disk blocks all
     /// groups.
     private static final int LONG_CALLS_MAX = 32;
+
+    /// Interval at which the workers of long calls are asked to detach them.
+    private static final long DETACH_NANOS = 10_000_000;
 
     /// A busy lane announces its results at this interval.
     private static final long ANNOUNCE_NANOS = 500_000;
@@ -60,6 +70,8 @@ final class SharedLane<T> {
     // used by the owner only
     private final GroupTable<Member> members = new GroupTable<>();
     private final ArrayDeque<Member> behind = new ArrayDeque<>();
+    private final List<Call> away = new ArrayList<>();
+    private long polledNanos = System.nanoTime();
     private final TreeSet<Member> timers = new TreeSet<>(this::byTime);
     private long announcedNanos = System.nanoTime();
 
@@ -85,6 +97,7 @@ final class SharedLane<T> {
     private final class Call {
         final Member member;
         final Moment now = Reactor.now();
+        final Thread thread = Thread.currentThread();
         long waitNanos = Long.MAX_VALUE;
 
         Call(Member member) {
@@ -145,14 +158,20 @@ final class SharedLane<T> {
 
     void join() {
         // a thread adds its successor before it ends
-        for (Thread thread = threads.poll(); thread != null; thread = threads.poll()) {
-            Threads.join(thread);
+        for (Thread thread = threads.peek(); thread != null; thread = threads.peek()) {
+            // the thread of a detached call is removed meanwhile
+            if (Threads.join(thread, Duration.ofNanos(DETACH_NANOS))) {
+                threads.remove(thread);
+            }
         }
     }
 
     private void spawn(Runnable task) {
         threads.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
-        threads.add(Thread.ofPlatform().name(name).stackSize(Lane.STACK_BYTES).start(task));
+        Thread.Builder.OfPlatform builder =
+                Thread.ofPlatform().name(name).stackSize(Lane.STACK_BYTES);
+        // a detached handler must not keep the JVM from ending
+        threads.add((hasSpare ? builder.daemon() : builder).start(task));
     }
 
     private void own() {
@@ -184,11 +203,14 @@ final class SharedLane<T> {
     /// @return whether this thread is still the owner
     private boolean turn() {
         for (Call call = returned.poll(); call != null; call = returned.poll()) {
-            longCalls.decrementAndGet();
-            call.member.isAway = false;
+            takeBack(call);
             ended(call);
         }
         long nowNanos = System.nanoTime();
+        if (!away.isEmpty() && nowNanos - polledNanos >= DETACH_NANOS) {
+            polledNanos = nowNanos;
+            detachCalls();
+        }
         boolean isTimerDue = !timers.isEmpty() && nowNanos - timers.first().dueNanos >= 0;
         if (isTimerDue || nowNanos - announcedNanos >= ANNOUNCE_NANOS) {
             announcedNanos = nowNanos;
@@ -214,12 +236,30 @@ final class SharedLane<T> {
         }
         if (queue.isEmpty() && behind.isEmpty()) {
             announce.run();
+            long waitNanos =
+                    timers.isEmpty() ? EMPTY_NANOS : timers.first().dueNanos - System.nanoTime();
             queue.await(
-                    timers.isEmpty() ? EMPTY_NANOS : timers.first().dueNanos - System.nanoTime(),
+                    away.isEmpty() ? waitNanos : Math.min(waitNanos, DETACH_NANOS),
                     () -> returned.isEmpty() && !isDrained());
             announcedNanos = System.nanoTime();
         }
         return true;
+    }
+
+    private void takeBack(Call call) {
+        away.remove(call);
+        longCalls.decrementAndGet();
+        call.member.isAway = false;
+    }
+
+    private void detachCalls() {
+        for (Call call : List.copyOf(away)) {
+            if (call.member.worker.detachCall()) {
+                threads.remove(call.thread);
+                takeBack(call);
+                behind.add(call.member);
+            }
+        }
     }
 
     /// Calls a worker with its next work, if there is any.
@@ -233,16 +273,22 @@ final class SharedLane<T> {
         calls = Math.incrementExact(calls);
         running.set(call);
         spare.raise();
-        boolean isOwner;
+        boolean isOwner = false;
+        boolean isDetached = false;
         try {
             do {
                 call.waitNanos = member.worker.process(call.now, member.given);
             } while (!member.given.isEmpty());
+        } catch (CallDetached _) {
+            isDetached = true;
+            announce.run();
         } finally {
-            isOwner = running.compareAndSet(call, null);
-            if (!isOwner) {
-                returned.add(call);
-                queue.nudge();
+            if (!isDetached) {
+                isOwner = running.compareAndSet(call, null);
+                if (!isOwner) {
+                    returned.add(call);
+                    queue.nudge();
+                }
             }
         }
         if (isOwner) {
@@ -295,6 +341,7 @@ final class SharedLane<T> {
                     && running.compareAndSet(seen, null)) {
                 longCalls.incrementAndGet();
                 seen.member.isAway = true;
+                away.add(seen);
                 cancelTimer(seen.member);
                 own();
                 return;

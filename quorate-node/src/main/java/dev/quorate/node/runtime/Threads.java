@@ -1,5 +1,7 @@
 package dev.quorate.node.runtime;
 
+import java.time.Duration;
+
 /// Waits for threads without being interrupted.
 public final class Threads {
     private Threads() {}
@@ -16,6 +18,23 @@ public final class Threads {
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Like [#join(Thread)], with a time limit.
+    ///
+    /// @return whether there is nothing more to wait for
+    static boolean join(Thread thread, Duration limit) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            return thread.equals(Thread.currentThread()) || thread.join(limit);
+        } catch (InterruptedException _) {
+            interrupted = true;
+            return false;
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

@@ -75,7 +75,8 @@ class ProblemRulesTest {
                             /* resources= */ null),
                     /* failures= */ null,
                     relays,
-                    /* conflicts= */ null);
+                    /* conflicts= */ null,
+                    /* handlers= */ null);
         }
     }
 

@@ -46,7 +46,7 @@ final class KeyState {
             return ofKey(row, value == null ? null : Cell.decode(value));
         }
         EntityName name = row.at(0) == Rows.ENTITY ? EntityName.decode(from(row, NAME_AT)) : null;
-        if (name == null || name.isResult()) {
+        if (name == null || name.isInternal()) {
             return null;
         }
         EntityHead entity = EntityHead.decode(value);

@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// The private copy of rows on which one run of a transaction works. Rows are fetched when they are
 /// read, and only changed ones are committed. Not thread-safe.
 public final class RowWorkspace implements Workspace {
-    /// Stamps that each slot has for one microsecond.
-    private static final int STAMPS = 64;
 
     private static final List<KeyChanges.Feed> FEEDS = List.of(KeyChanges.Feed.values());
 
@@ -150,18 +148,15 @@ public final class RowWorkspace implements Workspace {
         return CollectionStamps.of(access.stampOf(slot), used - count);
     }
 
-    /// The highest bit separates these stamps from those of log entries. The time lies between the
-    /// slot's lock and its release, so no other transaction has it for this slot.
+    /// The time lies between the slot's lock and its release, so no other transaction has it for
+    /// this slot.
     private long stampsOfSlot(int slot, int count) {
 
-        if (stampMicros <= access.stampOf(slot) || usedStamps + count > STAMPS) {
+        if (stampMicros <= access.stampOf(slot) || usedStamps + count > CollectionStamps.PER_SLOT) {
             stampMicros = access.nextMicros();
             usedStamps = 0;
         }
-        long stamp =
-                Long.MIN_VALUE
-                        + (stampMicros * KeySlot.PER_VSHARD + slot % KeySlot.PER_VSHARD) * STAMPS
-                        + usedStamps;
+        long stamp = CollectionStamps.ofSlot(slot, stampMicros, usedStamps);
         usedStamps += count;
         return stamp;
     }

@@ -1,11 +1,16 @@
 package dev.quorate.kv.keyspace;
 
+import dev.quorate.types.KeySlot;
+
 /// Stamps of new collections: the log time of the entry that creates one, and a number, because a
 /// transaction may create several. Unique in a vShard, also after a move to another group. One lane
 /// owns it.
 public final class CollectionStamps {
     /// The number of stamps that one entry has.
     public static final int PER_ENTRY = 1_024;
+
+    /// The number of stamps that each slot has for one microsecond.
+    public static final int PER_SLOT = 64;
 
     // log time of the latest entry that has created a collection, and the number of its stamps
     private long createdMicros;
@@ -16,6 +21,14 @@ public final class CollectionStamps {
     /// One of the stamps of the entry with this log time. Those of a `Lock` belong to its grant.
     public static long of(long entryMicros, int number) {
         return entryMicros * PER_ENTRY + number;
+    }
+
+    /// One of the [#PER_SLOT] stamps that a slot has at a log time, for a transaction or an effect
+    /// that has this time to itself. The highest bit separates them from those of log entries.
+    public static long ofSlot(int slot, long micros, int number) {
+        return Long.MIN_VALUE
+                + (micros * KeySlot.PER_VSHARD + slot % KeySlot.PER_VSHARD) * PER_SLOT
+                + number;
     }
 
     /// The first of some consecutive stamps.

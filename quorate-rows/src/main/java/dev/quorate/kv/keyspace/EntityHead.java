@@ -35,7 +35,7 @@ public record EntityHead(long timerMicros, int version, List<Part> parts, @Nulla
     }
 
     /// The size of its value and its elements.
-    long bytes() {
+    public long bytes() {
         long bytes = value == null ? 0 : value.length();
         for (Part part : parts) {
             bytes += part.bytes();
@@ -48,6 +48,11 @@ public record EntityHead(long timerMicros, int version, List<Part> parts, @Nulla
         parts.forEach(
                 part -> out.text(part.name()).i64(part.stamp()).i64(part.size()).i64(part.bytes()));
         return (value == null ? out : out.bytes(value)).finish();
+    }
+
+    /// The timer in a row, which may be null, without decoding the rest.
+    public static long timerOf(@Nullable Bytes row) {
+        return row == null ? Cell.NEVER : row.asBuffer().getLong();
     }
 
     /// Decodes a row; [#ABSENT] for null.

@@ -14,6 +14,9 @@ public record EntityName(String type, Bytes name) {
     /// Ends the type of kept results.
     private static final String RESULTS = "#once";
 
+    /// Ends the type of the records of failed timers.
+    private static final String FAILED_TIMERS = "#failed-timer";
+
     /// No part of UTF-8.
     private static final byte SEPARATOR = -1;
 
@@ -37,6 +40,21 @@ public record EntityName(String type, Bytes name) {
     /// Whether it is from [#result].
     public boolean isResult() {
         return type.endsWith(RESULTS);
+    }
+
+    /// The name of the record that exists while this entity's timer fails.
+    public EntityName failedTimer() {
+        return new EntityName(failedTimersOf(type), name);
+    }
+
+    /// The type of these records.
+    public static String failedTimersOf(String type) {
+        return type + FAILED_TIMERS;
+    }
+
+    /// Whether it names a result or a failed timer, and no entity.
+    public boolean isInternal() {
+        return type.indexOf('#') >= 0;
     }
 
     /// The slot of the key.

@@ -27,6 +27,7 @@ public final class EntityRows {
     private final Set<String> resized = new HashSet<>();
     private final TimerIndex timers;
     private final WritableShards writable;
+    private final SlotRevisions revisions;
 
     EntityRows(Keyspace keys, Rows rows, RowSource stored, List<Remembered> kept) {
         this.keys = keys;
@@ -35,6 +36,7 @@ public final class EntityRows {
 
         timers = new TimerIndex(stored, rows);
         writable = new WritableShards(kept);
+        revisions = new SlotRevisions(keys, rows, stored);
         stored.scan(
                 rows.size(""),
                 rows.sizesEnd(),
@@ -48,6 +50,11 @@ public final class EntityRows {
     /// All rows, with the unwritten changes.
     public RowSource source() {
         return stored;
+    }
+
+    /// The marker and the revisions of the slots.
+    public SlotRevisions revisions() {
+        return revisions;
     }
 
     public EntityHead head(EntityName name) {
@@ -82,10 +89,11 @@ public final class EntityRows {
         return new TimerIndex.Timer(name.slot(), head.timerMicros(), name.encode());
     }
 
-    /// Stores a head that a move or a transaction brings; null removes it.
-    void copy(Bytes row, @Nullable Bytes value) {
+    /// Stores a head that an effect, a move or a transaction brings; null removes it.
+    void copy(Bytes row, @Nullable Bytes value, long entryMicros) {
         EntityName name = Rows.entityOf(row);
         replace(name, head(name), EntityHead.decode(value));
+        revisions.changed(name.slot(), entryMicros);
     }
 
     /// Stores an element; null removes it.
@@ -112,7 +120,17 @@ public final class EntityRows {
         return timer == null ? null : EntityName.decode(timer.name());
     }
 
-    private boolean isFree(int slot) {
+    /// The first entities whose timers are due in slots that may be written, by time and name.
+    public List<EntityName> allDue(long micros, int max) {
+        return micros < writable.pausedUntilMicros()
+                ? List.of()
+                : timers.allDue(micros, this::isFree, max).stream()
+                        .map(timer -> EntityName.decode(timer.name()))
+                        .toList();
+    }
+
+    /// Whether no transaction holds the slot, and no move has closed it.
+    public boolean isFree(int slot) {
         return !writable.isClosed(slot) && !keys.locks().isLocked(slot);
     }
 
@@ -134,8 +152,9 @@ public final class EntityRows {
         return sizes.values().stream().mapToLong(EntitySize::count).sum();
     }
 
-    /// Adds the changed sizes to a write.
-    void writeSizes(WriteSet pending) {
+    /// Adds the changed sizes and revisions to a write.
+    void write(WriteSet pending) {
+        revisions.write(pending);
         for (String type : resized) {
             EntitySize size = Objects.requireNonNull(sizes.get(type));
             if (size.count() == 0) {

@@ -71,11 +71,25 @@ public final class Keyspace {
     /// Log time of the entry that is being applied; 0 between entries.
     private long entryMicros;
 
-    /// Whether the last write was in the middle of an entry.
-    private boolean isPartlyWritten;
+    private WriteState state = WriteState.COMPLETE;
 
-    /// Whether the engine takes the writes only together with the next [#writeWith].
-    private boolean isHeld;
+    /// What the engine may do with the writes so far. It must never make a part of an entry durable
+    /// (rule R3).
+    ///
+    /// ```text
+    /// COMPLETE, PARTIAL ── write in an entry ──────► PARTIAL
+    /// COMPLETE, PARTIAL ── write between entries ──► COMPLETE
+    /// any               ── holdWrites ─────────────► HELD
+    /// HELD              ── writeWith, undo ────────► COMPLETE
+    /// ```
+    private enum WriteState {
+        /// They end with an entry, and may become durable.
+        COMPLETE,
+        /// They end in the middle of an entry, and wait for its end.
+        PARTIAL,
+        /// They wait for the rows of the archive's recording.
+        HELD
+    }
 
     /// Opens the keys in one generation of a group's rows.
     ///
@@ -117,7 +131,7 @@ public final class Keyspace {
 
     /// Whether a [#write] must follow before the engine can take the entry.
     public boolean isPartlyWritten() {
-        return isPartlyWritten;
+        return state == WriteState.PARTIAL;
     }
 
     /// Sets the rules for the next write or query.
@@ -286,7 +300,7 @@ public final class Keyspace {
     public void load(Bytes suffix, @Nullable Bytes value) {
         Bytes row = rows.withSuffix(suffix);
         if (Rows.isEntityRow(row)) {
-            entities.copy(row, value);
+            entities.copy(row, value, entryMicros);
             return;
         }
         if (!Rows.isData(suffix)) {
@@ -309,7 +323,7 @@ public final class Keyspace {
             }
             replace(key, value);
         } else if (Rows.isEntityRow(row)) {
-            entities.copy(row, value);
+            entities.copy(row, value, entryMicros);
         } else {
             change(row, value);
             if (!Rows.isElementRow(row)) {
@@ -612,10 +626,12 @@ public final class Keyspace {
     /// Writes all changes together with the applied position.
     public void write() {
         pending.put(rows.status(), status.encode());
-        entities.writeSizes(pending);
+        entities.write(pending);
         pending.after(lastWrite);
-        isPartlyWritten = entryMicros != 0;
-        pending.partial(isPartlyWritten || isHeld);
+        if (state != WriteState.HELD) {
+            state = entryMicros == 0 ? WriteState.COMPLETE : WriteState.PARTIAL;
+        }
+        pending.partial(state != WriteState.COMPLETE);
         writtenBytes += pending.bytes();
         work.written();
         lastWrite = engine.write(pending);
@@ -631,7 +647,7 @@ public final class Keyspace {
 
     /// Makes the following writes durable only together with the next [#writeWith].
     public void holdWrites() {
-        isHeld = true;
+        state = WriteState.HELD;
     }
 
     /// Writes all changes atomically with those since [#holdWrites], and with rows that are no part
@@ -641,13 +657,13 @@ public final class Keyspace {
                 .forEach((row, value) ->
                         value.ifPresentOrElse(
                                 content -> pending.put(row, content), () -> pending.remove(row)));
-        isHeld = false;
+        state = WriteState.COMPLETE;
         write();
     }
 
     /// Discards all unwritten changes.
     public void undo() {
-        isHeld = false;
+        state = WriteState.COMPLETE;
         work.written();
         pending = new WriteSet();
         changed.clear();

@@ -20,6 +20,9 @@ import java.util.List;
 /// group:8  1  generation:8  0  2  vshard:2  hash:6         watched:    version:8 registered:8
 /// group:8  1  generation:8  0  3  database:1               count:      keys:8
 /// group:8  1  generation:8  0  4  type                     size:       entities:8 bytes:8
+/// group:8  1  generation:8  0  5  vshard:2                 revisions:  16 × revision:8
+/// group:8  1  generation:8  0  6                           marker:     index:8 history:1
+/// group:8  1  generation:8  0  7  number:4                 part:       revision:8 bytes
 /// group:8  1  generation:8  1  vshard:2  key               data:       kind:1 expiry:8 value
 /// group:8  1  generation:8  2  expiry:8  vshard:2  key     expiry:     (empty)
 /// group:8  1  generation:8  3  name                        remembered: result
@@ -441,5 +444,20 @@ public final class Rows {
 
     static String typeOfSize(Bytes row) {
         return end(row, PREFIX_BYTES + 1).toUtf8();
+    }
+
+    /// Row with the revisions of a vShard's slots; see [SlotRevisions].
+    Bytes revisions(int vshard) {
+        return finish(begin(STATUS, 1 + VSHARD_BYTES).put((byte) 5).putShort((short) vshard));
+    }
+
+    /// Row that exists once the group applies effects.
+    Bytes marker() {
+        return withSuffix(Bytes.wrap(new byte[] {STATUS, 6}));
+    }
+
+    /// Row with a part of a large effect whose last entry has not been applied yet.
+    Bytes part(int number) {
+        return finish(begin(STATUS, 1 + Integer.BYTES).put((byte) 7).putInt(number));
     }
 }

@@ -90,6 +90,37 @@ final class TimerIndex {
         return null;
     }
 
+    /// The first timers of the free slots that are due, in their order.
+    List<Timer> allDue(long micros, IntPredicate isFree, int max) {
+        TreeSet<Timer> found = new TreeSet<>();
+        List<Timer> bounds = new ArrayList<>();
+        for (Timer bound : byTime) {
+            if (bound.micros() > micros || bounds.size() == max) {
+                break;
+            }
+            if (isFree.test(bound.slot())) {
+                bounds.add(bound);
+            }
+        }
+        for (Timer bound : bounds) {
+            byTime.remove(bound);
+            bySlot.remove(bound.slot());
+            stored.scan(
+                    rows.timer(bound),
+                    rows.timersFrom(bound.slot() + 1),
+                    (row, _) -> {
+                        Timer timer = Rows.timerOf(row);
+                        added(timer);
+                        if (timer.micros() > micros) {
+                            return false;
+                        }
+                        found.add(timer);
+                        return found.size() <= max || !timer.equals(found.pollLast());
+                    });
+        }
+        return List.copyOf(found);
+    }
+
     private @Nullable Timer seek(Bytes from, int endSlot) {
         List<Timer> found = new ArrayList<>(1);
         stored.scan(from, rows.timersFrom(endSlot), (row, _) -> !found.add(Rows.timerOf(row)));

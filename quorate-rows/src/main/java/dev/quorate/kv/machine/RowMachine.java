@@ -7,6 +7,9 @@ import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.backup.ArchiveTick;
+import dev.quorate.effect.EffectCommands;
+import dev.quorate.effect.Revision;
+import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.engine.WriteSet;
@@ -20,6 +23,7 @@ import dev.quorate.kv.transfer.ChangeRecording;
 import dev.quorate.kv.transfer.KeyCopy;
 import dev.quorate.kv.transfer.KeyExport;
 import dev.quorate.kv.transfer.Recordings;
+import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.kv.transfer.RowQuery;
 import dev.quorate.kv.transfer.RowReplies;
 import dev.quorate.kv.transfer.RowWrites;
@@ -80,8 +84,14 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
 
     private long preparedWrite;
 
-    /// Whether a piece of a move has asked for a recording.
-    private boolean isArrivalArchived;
+    /// What the present entry asks of the archive's recording.
+    private Recording recording = Recording.UNCHANGED;
+
+    private enum Recording {
+        UNCHANGED,
+        /// A piece of a move comes from a group that records, so this one must, too.
+        BEGINS_WITH_ARRIVAL
+    }
 
     private List<Bytes> interrupted = List.of();
 
@@ -200,7 +210,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
 
     /// Writes an applied entry if that is due, and begins, trims or ends the recording.
     private void write(@Nullable ArchiveTick tick) {
-        boolean isArrival = isArrivalArchived;
+        boolean isArrival = recording == Recording.BEGINS_WITH_ARRIVAL;
         boolean isRecorded = tick != null || isArrival || recordings.changes() != null;
         if (isRecorded) {
             keys.holdWrites();
@@ -210,7 +220,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
             changes.written(keys.status().index());
         }
         if (isRecorded) {
-            isArrivalArchived = false;
+            recording = Recording.UNCHANGED;
             recordings.applied(tick, isArrival, keys);
             if (recordings.isWriteDue() || !recordings.isArchived()) {
                 recordings.write(keys);
@@ -238,9 +248,9 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         }
         changes.next(command.index(), command.stampMicros());
         TransactionStep step = stepOf(command.command());
-        ChangeRecording recording = recordings.changes();
-        if (recording != null) {
-            recording.next(command, keys.locks());
+        ChangeRecording recorded = recordings.changes();
+        if (recorded != null) {
+            recorded.next(command, keys.locks());
         }
         keys.beginEntry(command.stampMicros());
         keys.sweep(command.stampMicros(), sweepMax);
@@ -249,8 +259,8 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         keys.work().begin(Work.STEPS_MAX);
         Bytes result = Bytes.EMPTY;
         if (step != null) {
-            if (recording != null) {
-                recording.transacting(step, keys.unwrittenRows(), this::slotsOf);
+            if (recorded != null) {
+                recorded.transacting(step, keys.unwrittenRows(), this::slotsOf);
             }
             transact(step, command);
         } else if (ShardRows.isCommand(command.command())) {
@@ -260,11 +270,11 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
                             keys,
                             changes,
                             sweepMax,
-                            () -> isArrivalArchived = true);
+                            () -> recording = Recording.BEGINS_WITH_ARRIVAL);
         } else if (!command.command().isEmpty() && ArchiveTick.in(command.command()) == null) {
             result = execute(command);
         }
-        Bytes name = command.rememberAs();
+        Bytes name = EffectCommands.isStale(result) ? null : command.rememberAs();
         if (name != null) {
             keys.kept().remember(name, result);
             recordings.ownership().kept(name);
@@ -272,6 +282,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         keys.replaced(command.forget(), name);
         if (command.command().isEmpty()
                 && name == null
+                && !keys.entities().revisions().isMarked()
                 && keys.entities().due(command.stampMicros()) != null) {
             programs.getFirst().fireTimers(command.stampMicros(), sweepMax);
         }
@@ -303,6 +314,17 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
     }
 
     private Bytes execute(Command command) {
+        if (RowEffect.isCommand(command.command())) {
+            Bytes result = RowEffect.apply(command, keys);
+            Revision revision = RowEffect.revisionOf(command.command());
+            if (revision != null && !EffectCommands.isStale(result)) {
+                effectApplied(revision);
+            }
+            return result;
+        }
+        if (EntityRequest.isOne(command.command()) && keys.entities().revisions().isMarked()) {
+            return EffectCommands.STALE;
+        }
         RowProgram program = programOf(command.command());
         if (program != null) {
             return program.apply(command);
@@ -323,6 +345,16 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
             }
         }
         return null;
+    }
+
+    /// Called after the rows of an effect are stored.
+    protected void effectApplied(Revision revision) {}
+
+    /// Checks that the rows which were read since the last entry are those of this state.
+    ///
+    /// @throws GoneBack if the engine has lost writes
+    protected final void requireKept() {
+        engine.requireKept(keys.lastWrite());
     }
 
     /// The present state; a snapshot replaces it.
@@ -371,6 +403,9 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
     @Override
     public List<VShardId> vshardsOf(Bytes command) {
         try {
+            if (isOfEntities(command)) {
+                return slotsOf(command).vshards();
+            }
             RowProgram program = programOf(command);
             return program == null ? List.of() : program.vshardsOf(command);
         } catch (MalformedBytes _) {
@@ -395,6 +430,9 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
     @Override
     public SlotSet slotsOf(Bytes command) {
         try {
+            if (isOfEntities(command)) {
+                return slotsOfEntity(command);
+            }
             BytesReader rows = RowWrites.body(command);
             if (rows != null) {
                 return SlotSet.of(RowWrites.slotOf(rows));
@@ -404,6 +442,19 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         } catch (MalformedBytes _) {
             return SlotSet.NONE;
         }
+    }
+
+    /// After the marker these need no program, so a recovery can replay them without classes.
+    private static boolean isOfEntities(Bytes command) {
+        return RowEffect.isCommand(command) || EntityRequest.isOne(command);
+    }
+
+    private static SlotSet slotsOfEntity(Bytes command) {
+        if (EntityRequest.isOne(command)) {
+            return SlotSet.of(EntityRequest.slotOf(command));
+        }
+        Revision revision = RowEffect.revisionOf(command);
+        return revision == null ? SlotSet.NONE : SlotSet.of(revision.slot());
     }
 
     @Override

@@ -9,12 +9,14 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.MalformedBytes;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The commands that store what a transaction has changed in one slot: rows, and what watches and
-/// subscribers receive. Not thread-safe.
+/// The commands that store what a transaction or a handler has changed in one slot: rows, and what
+/// watches and subscribers receive. Not thread-safe.
 public final class RowWrites {
     private static final int COMMAND_BYTES = 512 << 10;
 
@@ -29,6 +31,11 @@ public final class RowWrites {
     private static final int PUT = 1;
     private static final int REPORT = 2;
     private static final int PUT_UNNOTICED = 3;
+    private static final int PATCH = 4;
+
+    /// A shorter row is cheaper to repeat than to compare.
+    private static final int PATCHED_BYTES_MIN = 1 << 10;
+
     private static final List<KeyChanges.Feed> FEEDS = List.of(KeyChanges.Feed.values());
 
     private final int slot;
@@ -47,6 +54,45 @@ public final class RowWrites {
         if (value != null) {
             out.bytes(value);
         }
+    }
+
+    /// Adds a row by its difference from the present one. Only for a [RowEffect], whose revision
+    /// ensures that.
+    public void changedRow(Bytes row, @Nullable Bytes old, @Nullable Bytes value) {
+        if (old == null || value == null || old.length() < PATCHED_BYTES_MIN) {
+            row(row, value);
+            return;
+        }
+        int shorter = Math.min(old.length(), value.length());
+        int mismatch = old.asBuffer().mismatch(value.asBuffer());
+        int start = mismatch < 0 ? shorter : mismatch;
+        int end = 0;
+        while (start + end < shorter
+                && old.at(old.length() - 1 - end) == value.at(value.length() - 1 - end)) {
+            end++;
+        }
+        next(PATCH)
+                .bytes(Rows.suffix(row))
+                .i32(start)
+                .i32(end)
+                .bytes(Bytes.read(value.asBuffer().position(start), value.length() - start - end));
+    }
+
+    private static void patch(BytesReader in, Keyspace keys) {
+        Bytes suffix = in.bytes();
+        Bytes old =
+                Objects.requireNonNull(
+                        keys.entities().source().get(keys.rows().withSuffix(suffix)),
+                        "the row that an effect changes is missing");
+        int start = in.i32();
+        int end = in.i32();
+        Bytes middle = in.bytes();
+        ByteBuffer value =
+                ByteBuffer.allocate(start + middle.length() + end)
+                        .put(old.asBuffer().limit(start))
+                        .put(middle.asBuffer())
+                        .put(old.asBuffer().position(old.length() - end));
+        keys.store(suffix, Bytes.wrap(value.array()));
     }
 
     /// Adds the row of a key whose change `WATCH` does not notice.
@@ -92,10 +138,11 @@ public final class RowWrites {
     public static void apply(BytesReader in, Keyspace keys, KeyChanges changes) {
         slotOf(in);
         while (in.hasMore()) {
-            switch (in.below(PUT_UNNOTICED + 1)) {
+            switch (in.below(PATCH + 1)) {
                 case REMOVE -> keys.store(in.bytes(), null);
                 case PUT -> keys.store(in.bytes(), in.bytes());
                 case PUT_UNNOTICED -> keys.storeUnnoticed(in.bytes(), in.bytes());
+                case PATCH -> patch(in, keys);
                 default -> changes.replay(in.choice(FEEDS), in.bytes(), in.bytes());
             }
         }

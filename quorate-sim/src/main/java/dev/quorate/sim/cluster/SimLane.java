@@ -1,5 +1,6 @@
 package dev.quorate.sim.cluster;
 
+import dev.quorate.boundary.CallDetached;
 import dev.quorate.lane.LaneWorker;
 import dev.quorate.sim.Prng;
 import java.util.ArrayDeque;
@@ -71,9 +72,18 @@ final class SimLane<T> {
     private long processAll(ArrayDeque<T> work) {
         long waitNanos;
         do {
-            waitNanos = worker.process(node.now(), work);
+            waitNanos = process(work);
         } while (!work.isEmpty());
         return waitNanos;
+    }
+
+    /// The thread that takes over after a detached call continues at once.
+    private long process(ArrayDeque<T> work) {
+        try {
+            return worker.process(node.now(), work);
+        } catch (CallDetached _) {
+            return 0;
+        }
     }
 
     /// Plans the call that the worker has asked for; new work replaces it.
@@ -88,7 +98,7 @@ final class SimLane<T> {
                 Math.max(waitNanos, IDLE_CALL_NANOS),
                 () -> {
                     if (mine == planned) {
-                        callWhenDue(worker.process(node.now(), underWay));
+                        callWhenDue(process(underWay));
                     }
                 });
     }

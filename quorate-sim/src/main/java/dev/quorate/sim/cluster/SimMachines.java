@@ -11,6 +11,7 @@ import dev.quorate.api.StorageFull;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.Viewable;
+import dev.quorate.effect.Evaluator;
 import dev.quorate.query.LastWrites;
 import dev.quorate.read.HeldViews;
 import dev.quorate.sim.FaultKind;
@@ -100,7 +101,7 @@ final class SimMachines implements StateMachineFactory {
     }
 
     /// An open machine.
-    private class Opened implements StateMachine, HeldViews.Holder {
+    private class Opened implements StateMachine, HeldViews.Holder, Evaluator.Source {
         private final GroupId group;
         private final StoredMachine machine;
         private boolean ended;
@@ -163,6 +164,11 @@ final class SimMachines implements StateMachineFactory {
                         });
             }
             restarted.close();
+        }
+
+        @Override
+        public @Nullable Evaluator evaluator() {
+            return machine instanceof Evaluator.Source source ? source.evaluator() : null;
         }
 
         @Override

@@ -173,6 +173,9 @@ public final class SimTrace {
             case NodeInput.SlotCrowded crowded -> 599 + crowded.slot();
             case NodeInput.LocksChanged change -> 601 + change.events().size();
             case NodeInput.Transact _ -> 607;
+            case NodeInput.EvaluatorMode(var _, var mode) -> 617 + mode.markerIndex();
+            case NodeInput.Evaluated done -> 619 + done.results().size();
+            case NodeInput.QueryDetached _ -> 631;
             case NodeInput.Inspected inspected ->
                     CheckCodec.encode(inspected.response()).hashCode();
             case NodeInput.Wakeup() -> 79;
@@ -225,6 +228,7 @@ public final class SimTrace {
                     group.value() * 163 + term * 167 + (leader == null ? 0 : leader.value());
             case NodeEffect.Dismissed(var _) -> 263;
             case NodeEffect.Transact _ -> 613;
+            case NodeEffect.Evaluate(var _, var batch) -> 641 + batch.logMicros();
             case NodeEffect.KeepMetadata(var now) -> hashOf(now, 269);
             case NodeEffect.OfferMetadata(var now) -> hashOf(now, 271);
             case NodeEffect.RestoreMetadata(var _, var meta) -> meta.index() * 277;

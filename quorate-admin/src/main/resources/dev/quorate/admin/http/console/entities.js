@@ -9,7 +9,7 @@ export async function entitiesPage() {
     heading('Entities'),
     card('entities', 'Sizes by type, for one replica',
       table([
-        ['Type', one => one.type.replace(/#once$/, ' (idempotency keys)'), 'long'],
+        ['Type', one => one.type.replace(/#once$/, ' (idempotency keys)').replace(/#failed-timer$/, ' (failed timers)'), 'long'],
         ['Entities', one => number(one.count)],
         ['Size', one => bytes(one.bytes)],
       ], all.types, all.unknown ? `The sizes are not known: ${all.unknown}.` : 'This cluster stores no entities.')),

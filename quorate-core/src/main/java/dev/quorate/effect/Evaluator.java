@@ -1,0 +1,57 @@
+package dev.quorate.effect;
+
+import dev.quorate.types.Bytes;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the handlers of one group on its leader, against the applied rows and the effects that are
+/// not applied yet. It also bounds the handlers of reads on every replica. The group's lane owns
+/// it, except for [#detachCall].
+public interface Evaluator {
+
+    /// A state machine that may have an evaluator.
+    interface Source {
+        /// The same instance for as long as the machine is open; null for none.
+        @Nullable Evaluator evaluator();
+    }
+
+    /// How a replica treats messages.
+    ///
+    /// @param prefix the first byte of a message
+    /// @param markerIndex of its [EffectCommands#MARKER]; 0 if it has not applied one
+    /// @param hasHistory whether commands precede the marker, which may be messages
+    record Mode(byte prefix, long markerIndex, boolean hasHistory) {}
+
+    /// The mode after the last applied entry.
+    Mode mode();
+
+    /// Queues work for [#run].
+    void submit(EvaluationBatch batch);
+
+    /// Whether [#run] has anything to do, now or later.
+    boolean isBusy();
+
+    /// Runs the queued messages that need not wait, and collects the results of detached calls.
+    ///
+    /// @param isApplied whether the session write with an encoded key was applied
+    /// @throws dev.quorate.boundary.CallDetached after [#detachCall]; the next call continues
+    List<Evaluation> run(long nowNanos, Predicate<Bytes> isApplied);
+
+    /// Precedes each query.
+    ///
+    /// @param clusterMicros the present time, which a read's handler gets
+    void beginQuery(long clusterMicros, long deadlineNanos);
+
+    /// Called every few milliseconds by another thread, while the lane's thread is busy. Detaches a
+    /// handler that was running at several of these calls (rule E13). Does not block.
+    ///
+    /// @return whether another thread may now use the machine, beginning with [#resume]
+    boolean detachCall();
+
+    /// Gives a detached handler a view of its rows. Precedes any other use of the machine.
+    void resume(long nowNanos);
+
+    /// Whether a detached handler runs, whose end or time limit [#run] must notice.
+    boolean hasDetachedCalls();
+}

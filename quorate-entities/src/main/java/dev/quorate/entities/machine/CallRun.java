@@ -1,0 +1,84 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.UnknownCommand;
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.kv.transfer.RowEffect;
+import dev.quorate.node.RejectedException;
+import dev.quorate.types.Bytes;
+import java.util.Map;
+import java.util.Optional;
+
+/// One run of a message or timer on the leader. It uses nothing of the lane but its [LaneCall], so
+/// it may end on another thread.
+///
+/// @param expected the revision of the slot on which it runs
+record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long expected, long micros) {
+
+    /// How a run has ended.
+    sealed interface Ending {}
+
+    /// @param rows the changed rows
+    record Changed(RowEffect effect, Map<Bytes, Optional<Bytes>> rows) implements Ending {}
+
+    record Rejected(Outcome.Rejected outcome) implements Ending {}
+
+    private EntityWrites writes() {
+        return new EntityWrites(handlers, draft, Handlers.Place.LEADER, notes);
+    }
+
+    /// Runs a message.
+    Ending write(EntityRequest.Call call) {
+        try {
+            var _ = handlers.of(call);
+            try {
+                return ended(writes().apply(call, micros));
+            } catch (VirtualMachineError | LinkageError ofJvm) {
+                // outside the handler, as in the constructor of the message
+                return failed(
+                        Handlers.threw(
+                                        "the message " + call.message(),
+                                        ofJvm,
+                                        Handlers.Place.LEADER)
+                                .cause());
+            }
+        } catch (UnknownCommand unknown) {
+            // another leader may have the message, or the version of the entity
+            return new Rejected(
+                    EntityWrites.rejection(
+                                    Outcome.Code.UNSUPPORTED, String.valueOf(unknown.getMessage()))
+                            .outcome());
+        } catch (RejectedException later) {
+            return new Rejected(later.outcome());
+        }
+    }
+
+    /// Removes an entity; the reply says whether it existed.
+    Ending delete(EntityName name) {
+        return ended(new EntityResult.Value(Bytes.utf8(Boolean.toString(writes().delete(name)))));
+    }
+
+    Ending fire(EntityName name) {
+        writes().fireTimer(name, micros);
+        return new Changed(draft.effect(expected, Bytes.EMPTY), draft.changes());
+    }
+
+    /// Ends a timer whose handler cannot run.
+    Ending postpone(EntityName name, EntityException cause) {
+        var _ = writes().postpone(name, micros, cause);
+        return new Changed(draft.effect(expected, Bytes.EMPTY), draft.changes());
+    }
+
+    /// Ends a message without changes, and so without a result for its idempotency key.
+    Ending failed(EntityException cause) {
+        draft.changes().clear();
+        return ended(new EntityResult.Failed(cause));
+    }
+
+    private Ending ended(EntityResult result) {
+        return new Changed(draft.effect(expected, result.encode()), draft.changes());
+    }
+}

@@ -1,0 +1,71 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.entity.EntityException;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/// The handlers of a node that have left their lanes and still run. Java cannot stop a thread, so
+/// their number is limited for each class of messages (rule E13). Thread-safe.
+final class DetachedCalls {
+    /// Each of these takes a CPU until the node restarts.
+    private static final int SPINNING_MAX = 8;
+
+    private static final int THREADS_MAX = 256;
+    private static final int LISTED_MAX = 8;
+
+    private final Queue<LaneCall> running = new ConcurrentLinkedQueue<>();
+
+    /// Runs the last step of a detached call; a simulator delays it.
+    volatile Executor endings = Runnable::run;
+
+    void add(LaneCall call) {
+        running.add(call);
+    }
+
+    void remove(LaneCall call) {
+        running.remove(call);
+    }
+
+    /// Why a handler must not start; null if it may.
+    @Nullable EntityException refusal(LaneCall.Subject subject) {
+        int threads = 0;
+        int spinning = 0;
+        for (LaneCall call : running) {
+            if (call.isAbandoned() && call.subject.equals(subject)) {
+                return refusal(subject, "an earlier call for this key");
+            }
+            if (call.subject.what().equals(subject.what())) {
+                threads++;
+                spinning += call.isSpinning() ? 1 : 0;
+            }
+        }
+        return threads >= THREADS_MAX || spinning >= SPINNING_MAX
+                ? refusal(subject, "each of " + threads + " calls for other keys")
+                : null;
+    }
+
+    private static EntityException refusal(LaneCall.Subject subject, String calls) {
+        return new EntityException(
+                EntityException.Kind.HANDLER_FAILED,
+                "the handler for %s is not run, because %s has not returned; see `quorate health`"
+                        .formatted(subject.what(), calls));
+    }
+
+    /// Whether a call for the same key and class of messages runs.
+    boolean has(LaneCall.Subject subject) {
+        return !running.isEmpty()
+                && running.stream().anyMatch(call -> call.subject.equals(subject));
+    }
+
+    /// Some of the calls that have exceeded their time limits.
+    List<String> hung() {
+        return running.stream()
+                .filter(LaneCall::isAbandoned)
+                .map(call -> call.subject.what() + ", " + Handlers.keyOf(call.subject.name()))
+                .limit(LISTED_MAX)
+                .toList();
+    }
+}

@@ -1,0 +1,135 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.effect.Revision;
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.kv.engine.RowMerge;
+import dev.quorate.kv.engine.RowOrder;
+import dev.quorate.kv.engine.RowSource;
+import dev.quorate.kv.keyspace.CollectionStamps;
+import dev.quorate.kv.keyspace.EntityHead;
+import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.kv.keyspace.KeyChanges;
+import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.kv.transfer.RowEffect;
+import dev.quorate.kv.transfer.RowWrites;
+import dev.quorate.service.Change;
+import dev.quorate.types.Bytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The private changes of one call on the leader, from which its effect is made. Only the call's
+/// thread uses it.
+final class Draft implements EntityStore {
+    private final Rows rows;
+    private final RowSource before;
+    private final RowSource source;
+    private final int slot;
+    private final long micros;
+    private final @Nullable String growthRefusal;
+    private final NavigableMap<Bytes, Optional<Bytes>> changes = new TreeMap<>(RowOrder.UNSIGNED);
+    private final Map<Bytes, Bytes> readHeads = new HashMap<>(4);
+    private final List<Change> events = new ArrayList<>(1);
+    private int stamps;
+
+    /// @param before the rows on which the call runs
+    /// @param micros the call's log time
+    Draft(Rows rows, RowSource before, int slot, long micros, @Nullable String growthRefusal) {
+        this.rows = rows;
+        this.before = before;
+        this.slot = slot;
+        this.micros = micros;
+        this.growthRefusal = growthRefusal;
+        source = RowMerge.over(before, () -> changes);
+    }
+
+    /// The changed rows; empty values for removed ones.
+    Map<Bytes, Optional<Bytes>> changes() {
+        return changes;
+    }
+
+    /// The effect. Its revision is the last log time that the stamps of new collections have used.
+    RowEffect effect(long expected, Bytes result) {
+        List<Bytes> commands = new ArrayList<>(1);
+        RowWrites writes = new RowWrites(slot, commands::add);
+        changes.forEach(
+                (row, value) -> writes.changedRow(row, readHeads.get(row), value.orElse(null)));
+        events.forEach(event -> writes.report(KeyChanges.Feed.ENTITIES, event));
+        writes.flush();
+        long lastMicros = micros + Math.max(0, stamps - 1) / CollectionStamps.PER_SLOT;
+        return new RowEffect(new Revision(slot, lastMicros), expected, result, commands);
+    }
+
+    @Override
+    public RowSource source() {
+        return source;
+    }
+
+    @Override
+    public Rows rows() {
+        return rows;
+    }
+
+    @Override
+    public EntityHead head(EntityName name) {
+        Bytes row = rows.entity(name);
+        Optional<Bytes> change = changes.get(row);
+        Bytes head = change == null ? before.get(row) : change.orElse(null);
+        if (change == null && head != null) {
+            readHeads.put(row, head);
+        }
+        return EntityHead.decode(head);
+    }
+
+    @Override
+    public void replace(EntityName name, EntityHead old, EntityHead next) {
+        if (!old.isAbsent() || !next.isAbsent()) {
+            putElement(rows.entity(name), next.isAbsent() ? null : next.encode());
+        }
+    }
+
+    @Override
+    public void putElement(Bytes row, @Nullable Bytes value) {
+        changes.put(row, Optional.ofNullable(value));
+    }
+
+    @Override
+    public void removeLater(int vshard, long stamp) {
+        putElement(rows.remains(vshard, stamp, Bytes.EMPTY), Bytes.EMPTY);
+    }
+
+    @Override
+    public void report(EntityName name, Bytes event) {
+        events.add(new Change(0, micros, name.name(), event));
+    }
+
+    /// A call has one handler, and no change precedes it.
+    @Override
+    public EntityResult atomically(Supplier<EntityResult> handler) {
+        EntityResult result = handler.get();
+        if (!(result instanceof EntityResult.Value)) {
+            changes.clear();
+        }
+        return result;
+    }
+
+    @Override
+    public long newStamp(EntityName name, long callMicros) {
+        int number = stamps++;
+        return CollectionStamps.ofSlot(
+                slot,
+                micros + number / CollectionStamps.PER_SLOT,
+                number % CollectionStamps.PER_SLOT);
+    }
+
+    @Override
+    public @Nullable String growthRefusal(EntityName name) {
+        return growthRefusal;
+    }
+}

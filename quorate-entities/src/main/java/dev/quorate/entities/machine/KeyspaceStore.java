@@ -1,0 +1,74 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.kv.engine.RowSource;
+import dev.quorate.kv.keyspace.EntityHead;
+import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.kv.keyspace.KeyChanges;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.types.Bytes;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The entities of a group before its marker, or those of a transaction's copy.
+record KeyspaceStore(
+        Keyspace keys, Stamps stamps, Function<EntityName, @Nullable String> growthRefusals)
+        implements EntityStore {
+
+    /// Gives new collections their stamps.
+    interface Stamps {
+        long next(EntityName name, long micros);
+    }
+
+    @Override
+    public RowSource source() {
+        return keys.entities().source();
+    }
+
+    @Override
+    public Rows rows() {
+        return keys.rows();
+    }
+
+    @Override
+    public EntityHead head(EntityName name) {
+        return keys.entities().head(name);
+    }
+
+    @Override
+    public void replace(EntityName name, EntityHead old, EntityHead next) {
+        keys.entities().replace(name, old, next);
+    }
+
+    @Override
+    public void putElement(Bytes row, @Nullable Bytes value) {
+        keys.entities().putElement(row, value);
+    }
+
+    @Override
+    public void removeLater(int vshard, long stamp) {
+        keys.entities().removeLater(vshard, stamp);
+    }
+
+    @Override
+    public void report(EntityName name, Bytes event) {
+        keys.changes().replay(KeyChanges.Feed.ENTITIES, name.name(), event);
+    }
+
+    @Override
+    public EntityResult atomically(Supplier<EntityResult> handler) {
+        return keys.atomically(handler, result -> result instanceof EntityResult.Value);
+    }
+
+    @Override
+    public long newStamp(EntityName name, long micros) {
+        return stamps.next(name, micros);
+    }
+
+    @Override
+    public @Nullable String growthRefusal(EntityName name) {
+        return growthRefusals.apply(name);
+    }
+}

@@ -1,0 +1,133 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.entities.Entities;
+import dev.quorate.entities.machine.EntityMachine;
+import dev.quorate.entity.Entity;
+import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.metadata.GroupInfo;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.StoredMachine;
+import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// Handlers that are random, differ on each node, change at each restart, fail and hang, beside
+/// transactions and moves (rules E1 to E13).
+///
+/// Replicas must be equal, every reply must agree with the stored state, and each write and timer
+/// must count once.
+public enum EffectScenario implements CountingScenario {
+    /// With faults. Some runs roll out a program with a new field.
+    EFFECTS,
+    /// The cluster begins at version 5. Its handlers change as soon as no replica reports that it
+    /// may replay them.
+    EFFECTS_UPGRADE;
+
+    @Override
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    @Override
+    public Map<String, Integer> playCounting(SimCluster cluster) {
+        List<SimEntities> created = new ArrayList<>(1);
+        RandomEntity handlers =
+                new RandomEntity(cluster.random(), () -> created.getFirst().detachHandler());
+        Entity<?> oldType = handlers.oldType(0);
+        Entity<?> type = handlers.type(0);
+        Entities after = Entities.of(type);
+        Entities before =
+                this == EFFECTS && cluster.random().chance(0.3) ? Entities.of(oldType) : after;
+        SimEntities program = new SimEntities(cluster, before, after);
+        created.add(program);
+        program.atStart =
+                installed -> {
+                    long fee = program.random.nextInt(1_000);
+                    return Entities.of(
+                            installed.equals(after) ? handlers.type(fee) : handlers.oldType(fee));
+                };
+        program.build = this == EFFECTS ? ClusterVersion.LATEST : ClusterVersion.V5;
+        RandomEntityClients clients =
+                new RandomEntityClients(program, client -> client.isUpgraded() ? type : oldType);
+        try {
+            play(program, handlers, clients);
+            return program.counts;
+        } finally {
+            program.close();
+        }
+    }
+
+    private void play(SimEntities program, RandomEntity handlers, RandomEntityClients clients) {
+        program.start(
+                StoreScenario.STORE_CALM
+                        .config(program.random)
+                        .withRoomForServices()
+                        .withLargeSegments(),
+                1);
+        program.load(clients::next);
+        if (this == EFFECTS_UPGRADE) {
+            upgrade(program);
+        }
+        handlers.isRandom = true;
+        handlers.misbehaves = true;
+        if (program.hasOldNodes()) {
+            program.rollOut();
+        } else {
+            program.cluster.storm(0.7);
+            program.restart(program.random.pick(List.of(new NodeId(1), new NodeId(2))), () -> {});
+        }
+        handlers.misbehaves = false;
+        program.settle();
+        program.awaitDetachedCalls();
+        EntityScenario.awaitTimers(program);
+        program.run(clients::check);
+        requireNoRecords(program);
+    }
+
+    private static void upgrade(SimEntities program) {
+        SimCluster cluster = program.cluster;
+        for (int node = 1; node <= cluster.config().nodes(); node++) {
+            cluster.storm(0.1);
+            program.installLatest(new NodeId(node));
+        }
+        cluster.awaitUpgrade();
+        cluster.await("the end of replayed handlers", ClusterRest.LIMIT, () -> replaying(program));
+    }
+
+    /// What `health` reports: a node that is down, or a replica that may replay handlers.
+    private static String replaying(SimEntities program) {
+        SimCluster cluster = program.cluster;
+        if (!program.isReady()) {
+            return "a node is not ready";
+        }
+        for (NodeId node : program.nodes()) {
+            for (GroupId group : cluster.machines(node).keySet()) {
+                if (cluster.status(node, group)
+                        .filter(one -> one.progress().replaysHandlers())
+                        .isPresent()) {
+                    return group + " on " + node + " may replay handlers";
+                }
+            }
+        }
+        return "";
+    }
+
+    /// No timer fails any more, so none may be reported.
+    private static void requireNoRecords(SimEntities program) {
+        ClusterRest rest = new ClusterRest(program);
+        for (GroupInfo group : rest.view().routing().groups()) {
+            for (StoredMachine replica : rest.machines(group.id())) {
+                if (((EntityMachine) ((StoreMachine) replica).machine())
+                        .sizes()
+                        .containsKey(EntityName.failedTimersOf("random"))) {
+                    throw program.cluster.unsafe(
+                            group.id() + " reports a timer that fails no more");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package dev.quorate.node.health;
+
+import dev.quorate.entity.wire.HandlerReport;
+import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/// The lasting problems of entities' handlers. Pure.
+final class HandlerProblems {
+    private HandlerProblems() {}
+
+    static List<Problem> of(Evidence evidence) {
+        List<Problem> all = new ArrayList<>();
+        Map<String, HandlerReport.FailedTimers> timers = new TreeMap<>();
+        for (HealthReport report : evidence.reports()) {
+            HandlerReport own = Objects.requireNonNullElse(report.handlers(), HandlerReport.NONE);
+            own.timers().forEach(one -> timers.merge(one.type(), one, HandlerProblems::merge));
+            if (!own.hung().isEmpty()) {
+                all.add(hung(report.id(), own.hung()));
+            }
+        }
+        timers.values().forEach(one -> all.add(failing(one)));
+        List<NodeId> replaying =
+                evidence.reports().stream()
+                        .filter(report ->
+                                report.replicas().stream()
+                                        .anyMatch(one -> one.knownProgress().replaysHandlers()))
+                        .map(HealthReport::id)
+                        .sorted()
+                        .toList();
+        if (!replaying.isEmpty()) {
+            all.add(replayed(replaying, evidence.metadata().version()));
+        }
+        return all;
+    }
+
+    /// Several nodes have replicas of the same timers.
+    private static HandlerReport.FailedTimers merge(
+            HandlerReport.FailedTimers one, HandlerReport.FailedTimers other) {
+        return new HandlerReport.FailedTimers(
+                one.type(),
+                Math.max(one.count(), other.count()),
+                one.latest().isEmpty() ? other.latest() : one.latest());
+    }
+
+    private static Problem failing(HandlerReport.FailedTimers timers) {
+        return Problem.Kind.TIMERS_FAILING.warning(
+                timers.type(),
+                "Timers of entity %s fail, at least %d%s."
+                        .formatted(
+                                timers.type(),
+                                timers.count(),
+                                timers.latest().isEmpty()
+                                        ? ""
+                                        : "; the latest for " + timers.latest()),
+                "They are retried at least every five minutes. `quorate entity %s --failed-timers` lists them. Correct the program, or remove an entity with `quorate entity %1$s KEY --delete`."
+                        .formatted(timers.type()));
+    }
+
+    private static Problem hung(NodeId node, List<String> calls) {
+        return Problem.Kind.HANDLER_HUNG.warning(
+                node,
+                "Handlers on node %d have not returned: %s."
+                        .formatted(node.value(), String.join("; ", calls)),
+                "Their calls have failed, and the node refuses the same message to these keys."
+                        + " Correct the handler, and restart the node to end its threads.");
+    }
+
+    private static Problem replayed(List<NodeId> nodes, int clusterVersion) {
+        return Problem.Kind.HANDLERS_REPLAYED.warning(
+                "cluster",
+                "The handlers of entities must not change yet: logs on %s have messages that a replica may run again."
+                        .formatted(Evidence.names(nodes)),
+                ClusterFeature.ENTITY_EFFECTS.isIn(clusterVersion)
+                        ? "Keep all nodes running with their present handlers; this ends within a"
+                                + " minute."
+                        : "Upgrade all nodes with unchanged handlers, and finalize the upgrade; see"
+                                + " `quorate upgrade`.");
+    }
+}

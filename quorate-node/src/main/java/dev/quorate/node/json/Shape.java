@@ -1,0 +1,101 @@
+package dev.quorate.node.json;
+
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// How a type is stored, without the names of its classes: what a later program must be able to
+/// read. Immutable.
+///
+/// @param kind such as `long` or `an object`; shapes of different kinds misread each other's data
+/// @param since the version of the entity's type that has added it
+/// @param aliases its former names; they are not stored
+/// @param parts by their stored names
+public record Shape(
+        String kind,
+        Role role,
+        Status status,
+        int since,
+        List<String> aliases,
+        SortedMap<String, Shape> parts) {
+
+    /// The kind of a part that has not been examined. It agrees with all others.
+    public static final String UNKNOWN = "?";
+
+    /// What a part is to its container. Stored shapes contain the ordinals.
+    public enum Role {
+        /// A type, its value, or the content of a container.
+        CONTENT,
+        FIELD,
+        /// A constant of an enum, or a class of a sealed interface.
+        ALTERNATIVE,
+        MESSAGE,
+        COLLECTION,
+        /// A fact that counts only if both programs have it, such as a part of the initial value.
+        FACT
+    }
+
+    /// The steps in which a field is removed. Stored shapes contain the ordinals.
+    public enum Status {
+        USED,
+        DEPRECATED,
+        RETIRED
+    }
+
+    /// Content of version 1 with these parts.
+    public static Shape of(String kind, Map<String, Shape> parts) {
+        return new Shape(kind, Role.CONTENT, Status.USED, 1, List.of(), new TreeMap<>(parts));
+    }
+
+    /// The same without parts.
+    public static Shape of(String kind) {
+        return of(kind, Map.of());
+    }
+
+    /// The same shape in another role.
+    public Shape as(Role next) {
+        return new Shape(kind, next, status, since, aliases, parts);
+    }
+
+    /// The same shape with other parts.
+    public Shape with(SortedMap<String, Shape> next) {
+        return new Shape(kind, role, status, since, aliases, next);
+    }
+
+    /// The same shape with another status.
+    public Shape with(Status next) {
+        return new Shape(kind, role, next, since, aliases, parts);
+    }
+
+    /// The same shape in another version.
+    public Shape since(int version) {
+        return new Shape(kind, role, status, version, aliases, parts);
+    }
+
+    /// Appends the shape.
+    public BytesWriter writeTo(BytesWriter out) {
+        out.text(kind)
+                .choice(List.of(Role.values()), role)
+                .choice(List.of(Status.values()), status)
+                .i32(since)
+                .i32(parts.size());
+        parts.forEach((name, part) -> part.writeTo(out.text(name)));
+        return out;
+    }
+
+    /// Reads what [#writeTo] wrote.
+    public static Shape read(BytesReader in) {
+        String kind = in.text();
+        Role role = in.choice(List.of(Role.values()));
+        Status status = in.choice(List.of(Status.values()));
+        int since = in.i32();
+        SortedMap<String, Shape> parts = new TreeMap<>();
+        for (int left = in.count(1); left > 0; left--) {
+            parts.put(in.text(), read(in));
+        }
+        return new Shape(kind, role, status, since, List.of(), parts);
+    }
+}

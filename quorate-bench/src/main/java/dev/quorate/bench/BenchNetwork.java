@@ -116,9 +116,29 @@ record BenchNetwork(int mtuBytes, Duration roundTrip) {
         return hosts;
     }
 
+    /// In place of [#create]: delays all packets between the nodes of one process.
+    void delayLoopback() throws IOException {
+        DelayLine.start(DELAY_DEVICE, mtuBytes, roundTrip.dividedBy(2));
+        Path settings = Path.of("/proc/sys/net/ipv4/conf");
+        for (String device : List.of("all", DELAY_DEVICE)) {
+            Files.writeString(settings.resolve(device + "/rp_filter"), "0");
+            Files.writeString(settings.resolve(device + "/accept_local"), "1");
+            Files.writeString(settings.resolve(device + "/route_localnet"), "1");
+        }
+        // own packets take the delay line before the kernel finds that they are local
+        configure(
+                List.of(),
+                "link set lo up",
+                "link set %s mtu %d txqueuelen 20000 up".formatted(DELAY_DEVICE, mtuBytes),
+                "route add default dev %s src 127.0.0.1 table 100".formatted(DELAY_DEVICE),
+                "rule add pref 10 iif lo lookup 100",
+                "rule add pref 20 lookup local",
+                "rule del pref 0");
+    }
+
     /// Removes the delay, if there is one, until the result is closed.
     static Closeable withoutDelay() {
-        return HOLDERS.isEmpty() ? () -> {} : DelayLine.bypass();
+        return DelayLine.bypass();
     }
 
     private BenchHost host(int number) throws IOException {

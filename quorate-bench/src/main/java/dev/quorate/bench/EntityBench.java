@@ -1,162 +1,180 @@
 package dev.quorate.bench;
 
 import dev.quorate.admin.files.FileTree;
-import dev.quorate.entities.Entities;
-import dev.quorate.entity.Entity;
-import dev.quorate.kv.KvStateMachines;
-import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.WriteCodec;
-import dev.quorate.message.Write;
-import dev.quorate.node.Quorate;
-import dev.quorate.sim.TestCluster;
-import dev.quorate.types.Bytes;
+import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.bench.EntityLoad.Kind;
+import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.BiFunction;
-import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/// `quorate bench entities [SECONDS]`: the write of one value of an entity beside `HINCRBY`. Both
-/// go through the embedding API of the same three nodes in this JVM, with default settings, in
-/// turns.
+/// `quorate bench entities`: entities beside `HINCRBY`, and beside an earlier build. Each build
+/// runs an [EntityLoad] with default settings, and they take turns.
 public final class EntityBench {
-    private static final int GROUPS = 16;
-    private static final int KEYS = 10_000;
-    private static final int OUTSTANDING = 256;
+    private static final String USAGE =
+            "usage: quorate bench entities [SECONDS] [--baseline COMMAND] [--delay MILLISECONDS]";
     private static final int ROUNDS = 3;
+    private static final int WARM_UP_ROUNDS = 3;
+    private static final int MTU_BYTES = 1_500;
 
-    private static final Entity<Count> COUNTER =
-            Entity.of("counter", new Count(0))
-                    .onWrite(
-                            Add.class,
-                            (counter, add) ->
-                                    counter.set(new Count(counter.get().value() + add.amount()))
-                                            .value());
-
-    record Count(long value) {}
-
-    record Add(long amount) implements Write<Long> {}
-
-    /// One kind of write, and its rates so far.
-    private record Kind(
-            String name,
-            BiFunction<Quorate, String, CompletableFuture<?>> write,
-            List<Double> rates) {
-        Kind(String name, BiFunction<Quorate, String, CompletableFuture<?>> write) {
-            this(name, write, new ArrayList<>());
+    /// The process of one build, and its rates so far.
+    private record Build(String name, Process process, Map<Kind, List<Double>> rates) {
+        double measure(Kind kind, int seconds) throws IOException {
+            process.outputWriter().write(kind + " " + seconds + "\n");
+            process.outputWriter().flush();
+            for (String line = process.inputReader().readLine();
+                    line != null;
+                    line = process.inputReader().readLine()) {
+                if (line.startsWith(EntityLoad.RATE)) {
+                    return Double.parseDouble(line.substring(EntityLoad.RATE.length()));
+                }
+            }
+            throw new IOException("the nodes of " + name + " have ended");
         }
 
-        double median() {
-            return rates.stream().sorted().toList().get(rates.size() / 2);
+        List<Double> ratesOf(Kind kind) {
+            return rates.computeIfAbsent(kind, _ -> new ArrayList<>());
+        }
+
+        double median(Kind kind) {
+            return ratesOf(kind).stream().sorted().toList().get(ROUNDS / 2);
+        }
+    }
+
+    private record Options(int seconds, @Nullable Path baseline, Duration delay) {
+        /// Null if they are invalid.
+        static @Nullable Options of(String[] args) {
+            Options options = new Options(3, null, Duration.ZERO);
+            for (int i = 0; i < args.length; i++) {
+                String next = i + 1 < args.length ? args[i + 1] : "";
+                if (args[i].matches("[1-9]\\d{0,3}")) {
+                    options =
+                            new Options(Integer.parseInt(args[i]), options.baseline, options.delay);
+                } else if (args[i].equals("--baseline") && !next.isEmpty()) {
+                    options = new Options(options.seconds, Path.of(args[++i]), options.delay);
+                } else if (args[i].equals("--delay") && next.matches("[1-9]\\d{0,2}")) {
+                    options =
+                            new Options(
+                                    options.seconds,
+                                    options.baseline,
+                                    Duration.ofMillis(Long.parseLong(args[++i])));
+                } else {
+                    return null;
+                }
+            }
+            return options;
         }
     }
 
     private EntityBench() {}
 
-    /// Runs the benchmark; the argument is the length of a turn.
+    /// Runs the benchmark; `SECONDS` is the length of a turn.
     public static void main(String[] args) throws IOException, InterruptedException {
-        if (args.length > 1 || (args.length == 1 && !args[0].matches("[1-9]\\d{0,3}"))) {
-            System.err.println("usage: quorate bench entities [SECONDS]");
+        Options options = Options.of(args);
+        if (options == null) {
+            System.err.println(USAGE);
             System.exit(2);
+            return;
+        }
+        try {
+            if (options.delay().isPositive() && !BenchNetwork.isInside()) {
+                System.exit(
+                        new ProcessBuilder(BenchNetwork.relaunch(EntityBench.class, List.of(args)))
+                                .inheritIO()
+                                .start()
+                                .waitFor());
+            }
+            run(options);
+        } catch (CommandFailure failure) {
+            System.err.println(failure.getMessage());
+            System.exit(1);
+        }
+    }
+
+    private static void run(Options options) throws IOException, InterruptedException {
+        if (options.delay().isPositive()) {
+            new BenchNetwork(MTU_BYTES, options.delay()).delayLoopback();
         }
         Path directory = Files.createTempDirectory("quorate-bench");
-        List<KvStateMachines> stores =
-                IntStream.rangeClosed(1, 3)
-                        .mapToObj(node -> KvStateMachines.rocks(directory.resolve("rows-" + node)))
-                        .toList();
-        try (TestCluster cluster =
-                TestCluster.start(
-                        directory,
-                        GROUPS,
-                        Map.of(),
-                        node -> Entities.of(COUNTER).beside(stores.get(node - 1)))) {
-            compare(cluster, Duration.ofSeconds(args.length == 0 ? 5 : Integer.parseInt(args[0])));
+        List<Build> subjects = new ArrayList<>();
+        try {
+            for (QuorateBuild build : QuorateBuild.with(options.baseline())) {
+                subjects.add(start(build, directory.resolve(build.system())));
+            }
+            try (Closeable _ = BenchNetwork.withoutDelay()) {
+                takeTurns(subjects, WARM_UP_ROUNDS, options.seconds());
+            }
+            subjects.forEach(subject -> subject.rates().clear());
+            takeTurns(subjects, ROUNDS, options.seconds());
+            print(subjects);
         } finally {
-            stores.forEach(KvStateMachines::close);
+            for (Build subject : subjects) {
+                subject.process().getOutputStream().close();
+                subject.process().waitFor();
+            }
             FileTree.delete(directory);
         }
     }
 
-    private static void compare(TestCluster cluster, Duration turn) throws InterruptedException {
-        Kind plain =
-                new Kind(
-                        "HINCRBY",
-                        (node, key) ->
-                                node.shards()
-                                        .write(
-                                                Bytes.utf8(key).toByteArray(),
-                                                WriteCodec.encode(
-                                                                new KvWrite.HashIncrement(
-                                                                        Bytes.utf8(key),
-                                                                        Bytes.utf8("value"),
-                                                                        1),
-                                                                node.version())
-                                                        .toByteArray()));
-        Kind entity =
-                new Kind("entity", (node, key) -> node.entity(COUNTER, key).askAsync(new Add(1)));
-        // the negative rounds warm up
-        for (int round = -2 * ROUNDS; round < ROUNDS; round++) {
-            for (Kind kind : List.of(plain, entity)) {
-                double rate = measure(cluster, kind, turn);
-                if (round >= 0) {
-                    kind.rates().add(rate);
+    private static Build start(QuorateBuild build, Path directory) throws IOException {
+        String classPath = System.getProperty("java.class.path");
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.addAll(
+                List.of(
+                        "-cp",
+                        build.isCurrent()
+                                ? classPath
+                                : build.benchLibraries() + File.pathSeparator + classPath,
+                        EntityLoad.class.getName(),
+                        Files.createDirectory(directory).toString()));
+        Process process =
+                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        return new Build(build.system(), process, new EnumMap<>(Kind.class));
+    }
+
+    private static void takeTurns(List<Build> subjects, int rounds, int seconds)
+            throws IOException {
+        for (int round = 0; round < rounds; round++) {
+            for (Kind kind : Kind.values()) {
+                // the second one suffers from the flushes of the first
+                for (Build subject : round % 2 == 0 ? subjects : subjects.reversed()) {
+                    subject.ratesOf(kind).add(subject.measure(kind, seconds));
                 }
             }
         }
-        for (Kind kind : List.of(plain, entity)) {
+    }
+
+    private static void print(List<Build> subjects) {
+        Build own = subjects.getFirst();
+        Build baseline = subjects.getLast();
+        for (Kind kind : Kind.values()) {
             IO.println(
                     String.format(
                             Locale.ROOT,
-                            "%-8s %,7.0f writes/s (%,.0f to %,.0f), %.0f %% of HINCRBY",
-                            kind.name(),
-                            kind.median(),
-                            Collections.min(kind.rates()),
-                            Collections.max(kind.rates()),
-                            100 * kind.median() / plain.median()));
+                            "%-32s %,7.0f per second (%,.0f to %,.0f)%s",
+                            kind.label,
+                            own.median(kind),
+                            Collections.min(own.ratesOf(kind)),
+                            Collections.max(own.ratesOf(kind)),
+                            subjects.size() == 1
+                                    ? ""
+                                    : String.format(
+                                            Locale.ROOT,
+                                            ", %.2f of the baseline's %,.0f",
+                                            own.median(kind) / baseline.median(kind),
+                                            baseline.median(kind))));
         }
-    }
-
-    /// Writes per second, through all nodes.
-    private static double measure(TestCluster cluster, Kind kind, Duration turn)
-            throws InterruptedException {
-        Semaphore free = new Semaphore(OUTSTANDING);
-        Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-        long begunNanos = System.nanoTime();
-        int sent = 0;
-        while (System.nanoTime() - begunNanos < turn.toNanos()) {
-            free.acquire();
-            var _ =
-                    kind.write()
-                            .apply(
-                                    cluster.node(1 + sent++ % 3),
-                                    "key" + ThreadLocalRandom.current().nextInt(KEYS))
-                            .whenComplete((_, failure) -> {
-                                if (failure != null) {
-                                    failures.add(failure);
-                                }
-                                free.release();
-                            });
-        }
-        free.acquire(OUTSTANDING);
-        if (!failures.isEmpty()) {
-            System.err.println(
-                    failures.size()
-                            + " writes of "
-                            + kind.name()
-                            + " have failed, and do not count: "
-                            + failures.peek());
-        }
-        return (sent - failures.size()) * 1e9 / (double) (System.nanoTime() - begunNanos);
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.bench;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.JavaCommand;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,6 +66,17 @@ record QuorateBuild(String system, Path script) {
             command.add("JDK_JAVA_OPTIONS=" + others + " " + options);
         }
         return command;
+    }
+
+    /// The class path of the libraries with which its benchmarks run.
+    String benchLibraries() throws IOException {
+        Path libraries = script.toRealPath().resolveSibling("quorate-bench").resolve("target/lib");
+        if (!Files.isDirectory(libraries)) {
+            throw new CommandFailure(
+                    "%s is not built. This builds it: %s bench --help"
+                            .formatted(libraries, script));
+        }
+        return libraries + File.separator + "*";
     }
 
     /// The directory into which its module `quorate-peers` is built.

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// What clients have seen of one entity. The times of its writes give their order, in which an
 /// [EntityModel] must give the same replies.
@@ -118,13 +119,7 @@ final class EntityHistory {
                 replayed.values().stream()
                         .limit(added)
                         .forEach(one -> kept.put(one.seen().micros(), one));
-                EntityModel model = new EntityModel(dropsTimers);
-                if (kept.values().stream()
-                        .allMatch(one ->
-                                one.seen()
-                                        .equals(
-                                                model.apply(
-                                                        one.run().steps(), one.seen().micros())))) {
+                if (explains(kept)) {
                     writes.clear();
                     writes.putAll(kept);
                     return lost;
@@ -134,6 +129,17 @@ final class EntityHistory {
         throw cluster.unsafe(
                 "entity %s: no recovery that may lose %s and add %s explains %s"
                         .formatted(key, doubtful, replayed.values(), writes.values()));
+    }
+
+    /// Whether these writes give the replies of all writes and refusals.
+    private boolean explains(TreeMap<Long, Executed> kept) {
+        return Stream.concat(kept.values().stream(), refusals.stream())
+                .allMatch(one -> {
+                    EntityModel model = new EntityModel(dropsTimers);
+                    kept.headMap(one.seen().micros())
+                            .forEach((time, earlier) -> model.apply(earlier.run().steps(), time));
+                    return one.seen().equals(model.apply(one.run().steps(), one.seen().micros()));
+                });
     }
 
     /// The model after the writes up to a time.

@@ -4,7 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.effect.EffectCommands;
 import dev.quorate.effect.Evaluation;
 import dev.quorate.effect.EvaluationBatch;
-import dev.quorate.effect.Evaluator;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.effect.Revision;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.raft.Entry;
@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Passes the messages and timers of one replica to its [Evaluator] while it leads, and appends
+/// Passes the messages and timers of one replica to its [EffectEvaluator] while it leads, and appends
 /// their effects. It also switches the group to effects, with a marker (rule E1).
 final class GroupEvaluations {
     /// The time after which timers that are due, but could not run, are tried again.
@@ -39,7 +39,7 @@ final class GroupEvaluations {
     private final Turn turn;
     private final Requests requests;
     private final Supplier<MetadataView> view;
-    private Evaluator.Mode mode;
+    private EffectEvaluator.Mode mode;
 
     // the term in which this replica leads, or 0; the following fields belong to it
     private long term;
@@ -67,7 +67,7 @@ final class GroupEvaluations {
             Turn turn,
             Requests requests,
             Supplier<MetadataView> view,
-            Evaluator.Mode mode) {
+            EffectEvaluator.Mode mode) {
         this.group = group;
         this.turn = turn;
         this.requests = requests;
@@ -76,7 +76,7 @@ final class GroupEvaluations {
         raft = group.raft();
     }
 
-    void mode(Evaluator.Mode next) {
+    void mode(EffectEvaluator.Mode next) {
         mode = next;
     }
 

@@ -6,7 +6,7 @@ import dev.quorate.check.CheckMessage;
 import dev.quorate.check.CheckRecord;
 import dev.quorate.check.CheckTable;
 import dev.quorate.core.Request.Kind;
-import dev.quorate.effect.Evaluator;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.Effects;
@@ -127,7 +127,7 @@ final class GroupReplica {
     }
 
     /// The state machine has an evaluator, which is in this mode.
-    void evaluatorMode(Evaluator.Mode mode, Supplier<MetadataView> view) {
+    void evaluatorMode(EffectEvaluator.Mode mode, Supplier<MetadataView> view) {
         if (evaluations == null) {
             evaluations = new GroupEvaluations(this, turn, requests, view, mode);
         }

@@ -5,7 +5,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachine;
 import dev.quorate.check.CheckMessage;
 import dev.quorate.effect.Evaluation;
-import dev.quorate.effect.Evaluator;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.placement.DiskSpace;
 import dev.quorate.placement.NodeLoad;
 import dev.quorate.raft.Configuration;
@@ -135,9 +135,9 @@ public sealed interface NodeInput {
     record LocksChanged(GroupId group, boolean isWhole, List<LockEvent> events)
             implements NodeInput {}
 
-    /// The state machine has an [Evaluator]. Precedes the [Opened], [Restored] or [Applied] that
+    /// The state machine has an [EffectEvaluator]. Precedes the [Opened], [Restored] or [Applied] that
     /// includes this mode.
-    record EvaluatorMode(GroupId group, Evaluator.Mode mode) implements NodeInput {}
+    record EvaluatorMode(GroupId group, EffectEvaluator.Mode mode) implements NodeInput {}
 
     /// Results of a [NodeEffect.Evaluate], or of several.
     ///

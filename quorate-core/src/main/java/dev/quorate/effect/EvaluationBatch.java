@@ -4,7 +4,7 @@ import dev.quorate.types.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The work that a leader passes to its [Evaluator] at the end of a turn.
+/// The work that a leader passes to its [EffectEvaluator] at the end of a turn.
 ///
 /// @param logMicros the log time that the leader would give to its next entry (rule E8)
 /// @param discarded effects that were not appended, or not applied

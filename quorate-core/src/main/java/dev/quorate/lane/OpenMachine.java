@@ -12,7 +12,7 @@ import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
 import dev.quorate.effect.Evaluation;
 import dev.quorate.effect.EvaluationBatch;
-import dev.quorate.effect.Evaluator;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.query.LastWrites;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.SnapshotMeta;
@@ -59,8 +59,8 @@ final class OpenMachine {
     private final MachineExports exports;
     private final MachineViews views;
     private final HeldViews held;
-    private final @Nullable Evaluator evaluator;
-    private Evaluator.@Nullable Mode reportedMode;
+    private final @Nullable EffectEvaluator evaluator;
+    private EffectEvaluator.@Nullable Mode reportedMode;
     private long evaluatedTerm;
     private LogPosition begins;
     private long beginsMicros;
@@ -96,7 +96,7 @@ final class OpenMachine {
         this.begins = begins;
         this.beginsMicros = beginsMicros;
         sessions = new SessionedMachine(machine);
-        evaluator = machine instanceof Evaluator.Source source ? source.evaluator() : null;
+        evaluator = machine instanceof EffectEvaluator.Source source ? source.evaluator() : null;
         digests = new ReplicaDigests(machine, code, held);
         sessions.observe(digests);
         exports = new MachineExports(machine, held, copies::close);
@@ -170,7 +170,7 @@ final class OpenMachine {
     }
 
     /// Null if the machine has no messages that run on the leader.
-    @Nullable Evaluator evaluator() {
+    @Nullable EffectEvaluator evaluator() {
         return evaluator;
     }
 

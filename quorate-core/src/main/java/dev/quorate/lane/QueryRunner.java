@@ -10,7 +10,7 @@ import dev.quorate.boundary.DamagedData;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
-import dev.quorate.effect.Evaluator;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.gather.ViewBorrower;
 import dev.quorate.query.GroupState;
 import dev.quorate.read.ExportRequest;
@@ -184,7 +184,7 @@ final class QueryRunner {
                         query.asOfMicros());
         LaneState state = new LaneState(open, query, context, isNewer ? open.applied() : null);
         try {
-            Evaluator evaluator = open.evaluator();
+            EffectEvaluator evaluator = open.evaluator();
             if (evaluator != null) {
                 evaluator.beginQuery(wallMicros + query.correctionMicros(), query.deadlineNanos());
             }

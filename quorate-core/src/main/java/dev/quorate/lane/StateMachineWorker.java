@@ -20,7 +20,7 @@ import dev.quorate.core.NodeEffect.Restore;
 import dev.quorate.core.NodeEffect.TakeSnapshot;
 import dev.quorate.core.NodeInput;
 import dev.quorate.effect.EvaluationBatch;
-import dev.quorate.effect.Evaluator;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.read.HeldViews;
 import dev.quorate.types.GroupId;
@@ -86,7 +86,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     // whether entries were applied since the last flush was prepared
     private boolean hasApplied;
     // of the open machine; a worker with an evaluator serves one group
-    private volatile @Nullable Evaluator evaluator;
+    private volatile @Nullable EffectEvaluator evaluator;
     private volatile String trouble = "";
     private volatile boolean hasUnshardedMachine;
 
@@ -123,7 +123,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     public long process(Moment now, Queue<ForStateMachine> queue) {
         wallMicros = now.wallMicros();
         nowNanos = now.nanos();
-        Evaluator detaching = evaluator;
+        EffectEvaluator detaching = evaluator;
         if (detaching != null) {
             detaching.resume(now.nanos());
         }
@@ -157,7 +157,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         for (Map.Entry<GroupId, OpenMachine> one : machines.entrySet()) {
             GroupId group = one.getKey();
             OpenMachine open = one.getValue();
-            Evaluator own = open.evaluator();
+            EffectEvaluator own = open.evaluator();
             if (own != null && own.isBusy()) {
                 if (own.hasDetachedCalls()) {
                     queries.changed(group);
@@ -185,7 +185,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
 
     @Override
     public boolean detachCall() {
-        Evaluator running = evaluator;
+        EffectEvaluator running = evaluator;
         return running != null && running.detachCall();
     }
 
@@ -416,7 +416,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         }
         created.logTo(code.in(group));
         onOpen.accept(group, created);
-        evaluator = created instanceof Evaluator.Source source ? source.evaluator() : null;
+        evaluator = created instanceof EffectEvaluator.Source source ? source.evaluator() : null;
         if (!(created instanceof ShardedStateMachine)) {
             hasUnshardedMachine = true;
         }

@@ -8,7 +8,7 @@ import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.effect.EffectCommands;
-import dev.quorate.effect.Evaluator;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.raft.Entry;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
@@ -70,7 +70,7 @@ public final class SessionedMachine {
     /// Wraps an open machine.
     public SessionedMachine(StateMachine machine) {
         this.machine = machine;
-        hasEffects = machine instanceof Evaluator.Source source && source.evaluator() != null;
+        hasEffects = machine instanceof EffectEvaluator.Source source && source.evaluator() != null;
         this.appliedIndex = machine.durableApplied();
         loadTables();
     }

@@ -4,7 +4,7 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.effect.EffectCommands;
 import dev.quorate.effect.Evaluation;
 import dev.quorate.effect.EvaluationBatch;
-import dev.quorate.effect.Evaluator;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.entities.machine.EntityMachine;
 import dev.quorate.entities.machine.HostedEntities;
 import dev.quorate.entity.Entity;
@@ -126,7 +126,7 @@ public final class EntityTester<S> {
                         ? List.of()
                         : List.of(
                                 new EvaluationBatch.Input(1, Bytes.EMPTY, message, Long.MAX_VALUE));
-        Evaluator evaluator = machine.evaluator();
+        EffectEvaluator evaluator = machine.evaluator();
         evaluator.submit(
                 new EvaluationBatch(1, stampMicros, List.of(), inputs, message == null, null));
         Bytes result = Bytes.EMPTY;

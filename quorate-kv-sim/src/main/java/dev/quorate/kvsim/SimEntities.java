@@ -5,7 +5,7 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateScan;
 import dev.quorate.api.Viewable;
 import dev.quorate.effect.EffectCommands;
-import dev.quorate.effect.Evaluator;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.effect.Revision;
 import dev.quorate.entities.Entities;
 import dev.quorate.entities.machine.EntityMachine;
@@ -117,7 +117,7 @@ final class SimEntities extends SimProgram {
             List<CompletableFuture<Boolean>> calls) {}
 
     private final class Replica extends StoreMachine
-            implements Viewable<FrozenEntities>, Evaluator.Source {
+            implements Viewable<FrozenEntities>, EffectEvaluator.Source {
         private final GroupId group;
         private HostedEntities program;
 
@@ -146,7 +146,7 @@ final class SimEntities extends SimProgram {
         }
 
         @Override
-        public Evaluator evaluator() {
+        public EffectEvaluator evaluator() {
             return ((EntityMachine) machine()).evaluator();
         }
 
@@ -428,7 +428,7 @@ final class SimEntities extends SimProgram {
     void detachHandler() {
         for (NodeId node : nodes()) {
             for (StoredMachine machine : cluster.machines(node).values()) {
-                Evaluator evaluator = ((Replica) machine).evaluator();
+                EffectEvaluator evaluator = ((Replica) machine).evaluator();
                 if (IntStream.range(0, 3).anyMatch(_ -> evaluator.detachCall())) {
                     evaluator.resume(cluster.now(node).nanos());
                     count("detached calls");

@@ -3,7 +3,7 @@ package dev.quorate.entities.machine;
 import dev.quorate.api.Outcome;
 import dev.quorate.effect.Evaluation;
 import dev.quorate.effect.EvaluationBatch;
-import dev.quorate.effect.Evaluator;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.effect.Revision;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.wire.EntityRequest;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the messages and timers of one group on its leader, in the order of their arrival, and
 /// turns each into an effect (ADR 96). A detached handler holds up only its own slot.
-final class EntityEvaluator implements Evaluator {
+final class EntityEvaluator implements EffectEvaluator {
     /// Further messages wait while the effects that are not applied have this size.
     private static final long OVERLAY_BYTES_MAX = 8 << 20;
 

@@ -2,7 +2,7 @@ package dev.quorate.entities.machine;
 
 import dev.quorate.api.Viewable;
 import dev.quorate.boundary.UserCode;
-import dev.quorate.effect.Evaluator;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.effect.Revision;
 import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.EntityType;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The state machine of one group's entities, and perhaps of Redis keys beside them.
 public final class EntityMachine extends RowMachine
-        implements Viewable<FrozenEntities>, Evaluator.Source {
+        implements Viewable<FrozenEntities>, EffectEvaluator.Source {
     private final AtomicReference<UserCode> code;
     private final Handlers handlers;
     private final EntityEvaluator evaluator;
@@ -84,7 +84,7 @@ public final class EntityMachine extends RowMachine
     }
 
     @Override
-    public Evaluator evaluator() {
+    public EffectEvaluator evaluator() {
         return evaluator;
     }
 

@@ -114,7 +114,7 @@ final class LaneCalls {
         return run(call, () -> handler.get().encode());
     }
 
-    /// See [dev.quorate.effect.Evaluator#detachCall].
+    /// See [dev.quorate.effect.EffectEvaluator#detachCall].
     boolean detach() {
         Attached running = current;
         return running != null && running.call.detach();

@@ -11,7 +11,7 @@ import dev.quorate.api.StorageFull;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.Viewable;
-import dev.quorate.effect.Evaluator;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.query.LastWrites;
 import dev.quorate.read.HeldViews;
 import dev.quorate.sim.FaultKind;
@@ -101,7 +101,7 @@ final class SimMachines implements StateMachineFactory {
     }
 
     /// An open machine.
-    private class Opened implements StateMachine, HeldViews.Holder, Evaluator.Source {
+    private class Opened implements StateMachine, HeldViews.Holder, EffectEvaluator.Source {
         private final GroupId group;
         private final StoredMachine machine;
         private boolean ended;
@@ -167,8 +167,8 @@ final class SimMachines implements StateMachineFactory {
         }
 
         @Override
-        public @Nullable Evaluator evaluator() {
-            return machine instanceof Evaluator.Source source ? source.evaluator() : null;
+        public @Nullable EffectEvaluator evaluator() {
+            return machine instanceof EffectEvaluator.Source source ? source.evaluator() : null;
         }
 
         @Override

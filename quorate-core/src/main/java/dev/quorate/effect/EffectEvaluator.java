@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 /// Runs the handlers of one group on its leader, against the applied rows and the effects that are
 /// not applied yet. It also bounds the handlers of reads on every replica. The group's lane owns
 /// it, except for [#detachCall].
-public interface Evaluator {
+public interface EffectEvaluator {
 
     /// A state machine that may have an evaluator.
     interface Source {
         /// The same instance for as long as the machine is open; null for none.
-        @Nullable Evaluator evaluator();
+        @Nullable EffectEvaluator evaluator();
     }
 
     /// How a replica treats messages.

@@ -31,7 +31,7 @@ groups:
         for: 5m
         annotations: {summary: "RocksDB does not keep up with the writes: run quorate health"}
       - alert: QuorateApplicationFails
-        expr: max by (job, kind, severity) (quorate_problems{kind=~"application-failed"}) > 0
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"application-failed|timers-failing|handler-hung"}) > 0
         for: 5m
         annotations: {summary: "The application's code keeps failing: run quorate health"}
       - alert: QuorateServiceMemory
@@ -55,7 +55,7 @@ groups:
         for: 5m
         annotations: {summary: "A certificate expires, or security settings differ: run quorate health"}
       - alert: QuorateBuildsDiffer
-        expr: max by (job, kind, severity) (quorate_problems{kind=~"builds-differ"}) > 0
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"builds-differ|handlers-replayed"}) > 0
         for: 6h
         annotations: {summary: "A rolling upgrade is incomplete: run quorate health"}
       - alert: QuorateNodeNotScraped

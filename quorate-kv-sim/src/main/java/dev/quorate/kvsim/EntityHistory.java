@@ -1,5 +1,7 @@
 package dev.quorate.kvsim;
 
+import java.util.NavigableMap;
+
 import dev.quorate.kvsim.ScriptedEntity.Run;
 import dev.quorate.kvsim.ScriptedEntity.Seen;
 import dev.quorate.sim.SimCluster;
@@ -132,7 +134,7 @@ final class EntityHistory {
     }
 
     /// Whether these writes give the replies of all writes and refusals.
-    private boolean explains(TreeMap<Long, Executed> kept) {
+    private boolean explains(NavigableMap<Long, Executed> kept) {
         return Stream.concat(kept.values().stream(), refusals.stream())
                 .allMatch(one -> {
                     EntityModel model = new EntityModel(dropsTimers);

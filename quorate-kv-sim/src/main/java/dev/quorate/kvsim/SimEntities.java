@@ -78,6 +78,8 @@ final class SimEntities extends SimProgram {
     EffectObserver effects = (_, _, _) -> {};
 
     interface EffectObserver {
+        /// One run of a handler.
+        ///
         /// @param result empty for a timer
         void applied(Revision revision, long stampMicros, Bytes result);
     }

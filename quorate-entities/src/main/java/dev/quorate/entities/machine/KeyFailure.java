@@ -9,6 +9,7 @@ final class KeyFailure extends RuntimeException {
     }
 
     @Override
+    @SuppressWarnings("OverrideThrowableToString") // the name of this class would only confuse
     public String toString() {
         return String.valueOf(getMessage());
     }

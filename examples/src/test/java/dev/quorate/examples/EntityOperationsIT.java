@@ -10,11 +10,14 @@ import dev.quorate.admin.NodeAdmin;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityEvent;
+import dev.quorate.entity.EntityException;
 import dev.quorate.entity.ServiceAdapter;
 import dev.quorate.message.Read;
 import dev.quorate.message.Refusal;
+import dev.quorate.message.Write;
 import dev.quorate.node.EntityRef;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.call.ProgramShapes;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.service.Services;
 import dev.quorate.service.Since;
@@ -28,9 +31,12 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Entities on real nodes, with the commands of operators.
 @Tag("full")
 class EntityOperationsIT {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
     @TempDir Path directory;
 
     private static NodeAdmin admin(Quorate node) throws IOException {
@@ -106,6 +114,99 @@ class EntityOperationsIT {
         }
     }
 
+    record Hang() implements Write<Long> {}
+
+    record Nest() implements Write<Long> {}
+
+    record Arm() implements Write<Long> {}
+
+    record Now() implements Read<Instant> {}
+
+    private static void awaitProblem(NodeAdmin admin, String... parts) {
+        await().atMost(LIMIT)
+                .untilAsserted(() -> {
+                    try (InputStream problems =
+                            URI.create(admin.url() + "/v1/problems").toURL().openStream()) {
+                        assertThat(Bytes.wrap(problems.readAllBytes()).toUtf8()).contains(parts);
+                    }
+                });
+    }
+
+    /// Rules E9 and E13, with the remedies that `health` names.
+    @Test
+    void aFailureBelongsToOneCall() throws Exception {
+        CompletableFuture<Long> release = new CompletableFuture<>();
+        AtomicReference<Runnable> nested = new AtomicReference<>();
+        Entity<Long> type =
+                Entity.of("job", 0L)
+                        .onWrite(Hang.class, (job, _) -> job.set(release.join()))
+                        .onWrite(
+                                Nest.class,
+                                (_, _) -> {
+                                    nested.get().run();
+                                    return 0L;
+                                })
+                        .onWrite(
+                                Arm.class,
+                                (job, _) -> {
+                                    job.wakeAt(job.time());
+                                    return job.get();
+                                })
+                        .onRead(Now.class, (job, _) -> job.time())
+                        .onTimer(_ -> {
+                            throw new IllegalStateException("no mail server");
+                        });
+        try (Quorate node = Quorate.startSingle(directory, Entities.of(type));
+                NodeAdmin admin = admin(node)) {
+            EntityRef ada = node.entity(type, "ada").withDeadline(LIMIT);
+            EntityRef bob = node.entity(type, "bob").withDeadline(LIMIT);
+            nested.set(() -> bob.ask(new Now()));
+            assertThatThrownBy(() -> ada.ask(new Nest()))
+                    .isInstanceOf(EntityException.class)
+                    .hasMessageContaining("transaction");
+            Instant idle = bob.ask(new Now());
+            await().atMost(LIMIT).until(() -> bob.ask(new Now()).isAfter(idle.plusMillis(100)));
+
+            assertThatThrownBy(() -> ada.withDeadline(Duration.ofSeconds(4)).ask(new Hang()))
+                    .isInstanceOf(RuntimeException.class);
+            awaitProblem(admin, "handler-hung", "Hang of entity job, key ada");
+            assertThatThrownBy(() -> ada.ask(new Hang())).hasMessageContaining("has not returned");
+            release.complete(7L);
+            assertThat(ada.ask(new Arm())).isZero();
+
+            awaitProblem(admin, "timers-failing", "key ada", "no mail server");
+            assertThat(command(0, node, admin, "entity", "job", "--failed-timers"))
+                    .contains("ada: due", "no mail server");
+            assertThat(command(0, node, admin, "entity", "job", "ada", "--delete"))
+                    .contains("Deleted");
+            assertThat(command(0, node, admin, "entity", "job", "--failed-timers"))
+                    .contains("No timer");
+        } finally {
+            release.complete(0L);
+        }
+    }
+
+    @Test
+    void aMissingTypeRefusesTheStartUntilItIsRetired() throws Exception {
+        try (Quorate node = Quorate.startSingle(directory, Entities.of(BOOK))) {
+            node.entity(BOOK, "cash").withDeadline(LIMIT).ask(new Ledger.Open("ada", 10));
+            await().atMost(LIMIT)
+                    .until(() -> ProgramShapes.isStored(node.metadata().view(), "book"));
+        }
+        Entities without = Entities.of(Counter.COUNTER);
+        assertThatThrownBy(() -> Quorate.startSingle(directory, without).close())
+                .hasMessageContainingAll("entity book is missing", "retire(\"book\")");
+
+        try (Quorate node = Quorate.startSingle(directory, without.retire("book"));
+                NodeAdmin admin = admin(node)) {
+            assertThat(command(1, node, admin, "entity", "counter", "--delete-all"))
+                    .contains("host");
+            assertThat(command(0, node, admin, "entity", "book", "--delete-all"))
+                    .contains("Deleted entities: 1");
+        }
+        Quorate.startSingle(directory, without).close();
+    }
+
     @Since(2)
     record Audit() implements Read<Long> {}
 
@@ -136,11 +237,12 @@ class EntityOperationsIT {
             command(0, node, admin, "backup", backups);
         }
         var books = ServiceAdapter.of(ServiceLedger.SERVICE);
+
         assertThatThrownBy(() ->
                         Quorate.startSingle(directory.resolve("heap"), Entities.of(books.entity()))
                                 .close())
                 .isInstanceOf(StartRefused.class)
-                .hasMessageContaining("a command of another program");
+                .hasMessageContaining("has the states of services");
         try (Quorate node =
                         Quorate.startSingle(
                                 directory.resolve("disk"), Entities.of(books.entity()));

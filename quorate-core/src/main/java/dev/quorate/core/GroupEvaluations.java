@@ -2,9 +2,9 @@ package dev.quorate.core;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.effect.EffectCommands;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.effect.Evaluation;
 import dev.quorate.effect.EvaluationBatch;
-import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.effect.Revision;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.raft.Entry;
@@ -28,8 +28,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Passes the messages and timers of one replica to its [EffectEvaluator] while it leads, and appends
-/// their effects. It also switches the group to effects, with a marker (rule E1).
+/// Passes the messages and timers of one replica to its [EffectEvaluator] while it leads, and
+/// appends their effects. It also switches the group to effects, with a marker (rule E1).
 final class GroupEvaluations {
     /// The time after which timers that are due, but could not run, are tried again.
     private static final long TIMER_RETRY_MICROS = 20_000;

@@ -4,8 +4,8 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachine;
 import dev.quorate.check.CheckMessage;
-import dev.quorate.effect.Evaluation;
 import dev.quorate.effect.EffectEvaluator;
+import dev.quorate.effect.Evaluation;
 import dev.quorate.placement.DiskSpace;
 import dev.quorate.placement.NodeLoad;
 import dev.quorate.raft.Configuration;
@@ -135,8 +135,8 @@ public sealed interface NodeInput {
     record LocksChanged(GroupId group, boolean isWhole, List<LockEvent> events)
             implements NodeInput {}
 
-    /// The state machine has an [EffectEvaluator]. Precedes the [Opened], [Restored] or [Applied] that
-    /// includes this mode.
+    /// The state machine has an [EffectEvaluator]. Precedes the [Opened], [Restored] or [Applied]
+    /// that includes this mode.
     record EvaluatorMode(GroupId group, EffectEvaluator.Mode mode) implements NodeInput {}
 
     /// Results of a [NodeEffect.Evaluate], or of several.

@@ -4,7 +4,8 @@ import dev.quorate.api.Outcome;
 import dev.quorate.types.Bytes;
 import java.util.List;
 
-/// A result of an [EffectEvaluator]. The leader must append the effects in the order of these results.
+/// A result of an [EffectEvaluator]. The leader must append the effects in the order of these
+/// results.
 public sealed interface Evaluation {
     /// The request id of a timer's effect.
     long NO_REQUEST = 0;

@@ -3,6 +3,7 @@ package dev.quorate.service;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.effect.EffectCommands;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
@@ -35,7 +36,9 @@ public final class OpaqueServices implements TransactionalStateMachine {
         List<Command> emptied = new ArrayList<>();
         for (Command one : commands) {
 
-            if (!one.command().isEmpty() && !isCommand(one.command())) {
+            if (!one.command().isEmpty()
+                    && !one.command().equals(EffectCommands.MARKER)
+                    && !isCommand(one.command())) {
                 throw new UnknownCommand("entry " + one.index() + " is not a command of a service");
             }
             emptied.add(

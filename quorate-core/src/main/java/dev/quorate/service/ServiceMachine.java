@@ -9,6 +9,7 @@ import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.api.UnloadableState;
 import dev.quorate.boundary.UserCode;
+import dev.quorate.effect.EffectCommands;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -94,7 +95,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader, S
                 step(command);
             } else if (ServiceShards.isCommand(command.command())) {
                 shards.execute(command, remembered);
-            } else {
+            } else if (!command.command().equals(EffectCommands.MARKER)) {
                 result = apply(command);
             }
             code.clearInterrupt("a service");

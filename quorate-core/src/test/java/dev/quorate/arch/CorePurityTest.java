@@ -38,7 +38,7 @@ class CorePurityTest {
             swim:
             relay:
             api: boundary
-            service: api boundary
+            service: api boundary effect
             effect: api
             metadata: api
             shard: api

@@ -9,6 +9,7 @@ import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.QueryContext;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.effect.EffectCommands;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.io.ByteArrayInputStream;
@@ -31,6 +32,13 @@ class ServiceMachineTest {
         assertThat(number(apply(4, "a", "other", 1))).isEqualTo(1);
         assertThat(number(query("a", "k", 0))).isEqualTo(8);
         assertThatThrownBy(() -> query("a", "k", 9)).isInstanceOf(NotYet.class);
+    }
+
+    /// Otherwise one mistaken start with entities would stop an empty group of services for ever.
+    @Test
+    void theMarkerOfEntitiesIsIgnored() {
+        machine.apply(List.of(new Command(1, 1, EffectCommands.MARKER)));
+        assertThat(number(apply(2, "a", "k", 3))).isEqualTo(3);
     }
 
     @Test

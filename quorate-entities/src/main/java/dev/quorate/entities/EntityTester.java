@@ -2,9 +2,9 @@ package dev.quorate.entities;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.effect.EffectCommands;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.effect.Evaluation;
 import dev.quorate.effect.EvaluationBatch;
-import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.entities.machine.EntityMachine;
 import dev.quorate.entities.machine.HostedEntities;
 import dev.quorate.entity.Entity;

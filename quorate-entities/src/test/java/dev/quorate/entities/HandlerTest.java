@@ -9,7 +9,6 @@ import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityException.Kind;
 import dev.quorate.entity.EntityHandle;
 import dev.quorate.entity.EntityLimits;
-import dev.quorate.entity.EntityView;
 import dev.quorate.entity.Sorted;
 import dev.quorate.message.Read;
 import dev.quorate.message.Refusal;
@@ -193,7 +192,7 @@ class HandlerTest {
     }
 
     @Test
-    void aRefusalHasItsReasonAndAFailureOfTheJvmIsNoResult() {
+    void aRefusalHasItsReasonAndAStackOverflowFailsItsCall() {
         assertThatThrownBy(() ->
                         act(
                                 "a",
@@ -214,28 +213,33 @@ class HandlerTest {
                                 }))
                 .isInstanceOf(EntityException.class)
                 .hasRootCauseMessage("why");
-        assertThatThrownBy(() ->
+        assertFails(
+                Kind.HANDLER_FAILED,
+                "StackOverflowError",
+                () ->
                         act(
                                 "a",
                                 _ -> {
                                     throw new StackOverflowError();
-                                }))
-                .isInstanceOf(StackOverflowError.class);
+                                }));
     }
 
     @Test
-    void timersFireInTheOrderOfTimeAndKeyAndOneThatThrowsIsDropped() {
+    void timersFireInTheOrderOfTimeAndKeyAndOneThatThrowsIsRetried() {
         Instant due = things.time().plusSeconds(5);
         List.of("c", "bad", "a").forEach(key -> act(key, thing -> thing.wakeAt(due)));
         act("z", thing -> thing.wakeAt(due.minusSeconds(1)));
         act("never", thing -> thing.wakeAt(Instant.MAX));
         assertFails(
                 Kind.HANDLER_FAILED,
-                "dropped: key bad",
+                "failed: key bad",
                 () -> things.advance(Duration.ofSeconds(9)));
+        // retried after one second, and after two more
+        assertThat(fired).containsExactly("z", "a", "bad", "c", "bad", "bad");
+        assertThat(things.<Long>inspect("bad", thing -> thing.size(ROWS))).isZero();
+        act("bad", EntityHandle::delete);
         things.advance(Duration.ofDays(9));
-        assertThat(fired).containsExactly("z", "a", "bad", "c");
-        assertThat(things.<Boolean>inspect("bad", EntityView::exists)).isFalse();
+        assertThat(fired).hasSize(6);
     }
 
     @Test

@@ -1,7 +1,5 @@
 package dev.quorate.kvsim;
 
-import java.util.NavigableMap;
-
 import dev.quorate.kvsim.ScriptedEntity.Run;
 import dev.quorate.kvsim.ScriptedEntity.Seen;
 import dev.quorate.sim.SimCluster;
@@ -9,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;

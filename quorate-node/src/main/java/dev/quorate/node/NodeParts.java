@@ -64,7 +64,6 @@ import dev.quorate.node.transaction.JobRunner;
 import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.placement.ClusterLoad;
 import dev.quorate.query.QueryProvider;
-import dev.quorate.service.ServiceHost;
 import dev.quorate.swim.Incarnation;
 import dev.quorate.swim.Members;
 import dev.quorate.swim.SwimConfig;
@@ -159,9 +158,7 @@ final class NodeParts {
         Snapshots snapshots = startSnapshots(start, begun, transfer);
         machines = startMachines(start, begun, factory, snapshots);
         factory.reserveUser().ifPresent(user -> keepReserve(start, core, user));
-        if (factory instanceof ServiceHost && !factory.versions().isEmpty()) {
-            start.guardDeployments(begun, core, machines);
-        }
+        start.guardDeployments(begun, factory, core, machines);
         serviceBudget = budgetOf(start.serviceMeter());
         Lane<ForMetadata> metadataLane = startMetadata(snapshots);
         peers = new PeerBook(catalog, start.directory(), port);

@@ -38,6 +38,7 @@ import dev.quorate.node.runtime.Reactor;
 import dev.quorate.node.snapshot.OpenSnapshots;
 import dev.quorate.node.snapshot.SavedStates;
 import dev.quorate.placement.PlacementOptions;
+import dev.quorate.service.ServiceHost;
 import dev.quorate.storage.Journal;
 import dev.quorate.transport.BulkOptions;
 import dev.quorate.transport.IssuerStore;
@@ -172,7 +173,14 @@ final class NodeStart {
 
     /// Every replica applies the commands of services, and a restart may change how. So a clean
     /// stop leaves none to apply again, and the replicas are compared soon after a restart.
-    void guardDeployments(NodeDirectory.Begun begun, NodeCore core, ApplyLanes machines) {
+    void guardDeployments(
+            NodeDirectory.Begun begun,
+            StateMachineFactory factory,
+            NodeCore core,
+            ApplyLanes machines) {
+        if (!(factory instanceof ServiceHost) || factory.versions().isEmpty()) {
+            return;
+        }
         machines.saveAtStop();
         if (begun.catalog().bootEpoch() > 1 && config.checkInterval().isPositive()) {
             core.compareStatesAfter(CHECK_AFTER_RESTART);

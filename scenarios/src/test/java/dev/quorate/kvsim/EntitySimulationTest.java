@@ -53,9 +53,9 @@ class EntitySimulationTest {
     }
 
     @Test
-    void aHandlerThatIsNotDeterministicIsFound() {
+    void aHandlerNeedNotBeDeterministic() {
         AtomicLong outside = new AtomicLong();
-        Entity<Count> bad =
+        Entity<Count> type =
                 Entity.of("hits", new Count(0))
                         .onWrite(
                                 Hit.class,
@@ -63,9 +63,8 @@ class EntitySimulationTest {
                                     one.set(new Count(outside.incrementAndGet()));
                                     return 1L;
                                 });
-        assertThatThrownBy(
-                        EntitySimulation.of(Entities.of(bad), () -> new Hits(bad)).seeds(1, 1)::run)
-                .hasMessageContainingAll("seed 0x1", "differ");
+        EntitySimulation.of(Entities.of(type), () -> new Hits(type)).seeds(1, 1).run();
+        assertThat(outside).hasValueGreaterThan(1);
     }
 
     @Test

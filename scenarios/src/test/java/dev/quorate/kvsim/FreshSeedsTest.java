@@ -63,6 +63,15 @@ class FreshSeedsTest {
                             "repeated refusals",
                             "repeated failures",
                             "compared restarts"),
+                    new Coverage(
+                            "effects.*",
+                            "refusals",
+                            "failures",
+                            "hung calls",
+                            "transactions",
+                            "timers",
+                            "detached calls",
+                            "new fields"),
                     new Coverage("client-sessions", "extensions of ended locks"),
                     new Coverage("queries-cuts", "restart within a cut"),
                     new Coverage(

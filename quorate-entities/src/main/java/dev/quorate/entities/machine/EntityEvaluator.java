@@ -1,9 +1,9 @@
 package dev.quorate.entities.machine;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.effect.Evaluation;
 import dev.quorate.effect.EvaluationBatch;
-import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.effect.Revision;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.wire.EntityRequest;

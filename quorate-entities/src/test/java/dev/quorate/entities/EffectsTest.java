@@ -1,0 +1,270 @@
+package dev.quorate.entities;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.StateMachine;
+import dev.quorate.effect.EffectCommands;
+import dev.quorate.effect.Evaluation;
+import dev.quorate.effect.EvaluationBatch;
+import dev.quorate.effect.Revision;
+import dev.quorate.entities.machine.EntityMachine;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.Sorted;
+import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.message.Write;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A leader that computes effects, and a follower that stores them without having any handler.
+class EffectsTest {
+    record Add(long amount) implements Write<Long> {}
+
+    record Store(String text) implements Write<Boolean> {}
+
+    record Fill(int mebibytes) implements Write<Long> {}
+
+    record Empty() implements Write<Boolean> {}
+
+    record Recurse() implements Write<Long> {}
+
+    record Allocate() implements Write<Long> {}
+
+    record Note(long count, String text) {}
+
+    record Renamed(long total) {}
+
+    private static final Sorted<Integer, String> ROWS =
+            Sorted.of("rows", Integer.class, String.class);
+    private static final GroupId GROUP = new GroupId(1);
+
+    private boolean isCorrected;
+    private final Entity<Note> notes =
+            Entity.of("note", new Note(0, ""))
+                    .with(ROWS)
+                    .onWrite(
+                            Add.class,
+                            (note, add) ->
+                                    note.set(
+                                                    new Note(
+                                                            note.get().count() + add.amount(),
+                                                            note.get().text()))
+                                            .count())
+                    .onWrite(
+                            Store.class,
+                            (note, store) -> {
+                                note.set(new Note(0, store.text()));
+                                return true;
+                            })
+                    .onWrite(
+                            Fill.class,
+                            (note, fill) -> {
+                                IntStream.range(0, fill.mebibytes())
+                                        .forEach(i -> note.put(ROWS, i, "x".repeat(1_000_000)));
+                                return note.size(ROWS);
+                            })
+                    .onWrite(
+                            Empty.class,
+                            (note, _) -> {
+                                note.delete();
+                                return true;
+                            })
+                    .onWrite(Recurse.class, (_, _) -> isCorrected ? 1 : depth(1))
+                    .onWrite(Allocate.class, (_, _) -> (long) new long[Integer.MAX_VALUE].length);
+
+    private EntityMachine leader = open(notes);
+    private final EntityMachine follower = open(Entity.of("other", 0L));
+    private final List<StateMachine.Command> log = new ArrayList<>();
+    private long term = 1;
+    private long micros = 1_000_000;
+    private String growthRefusal;
+
+    private static EntityMachine open(Entity<?> type) {
+        return Entities.of(type).inMemory().open(GROUP);
+    }
+
+    private static long depth(long reached) {
+        return reached == 0 ? 0 : depth(reached + 1) + 1;
+    }
+
+    @BeforeEach
+    void mark() {
+        apply(EffectCommands.MARKER, 0);
+    }
+
+    @AfterEach
+    void close() {
+        leader.close();
+        follower.close();
+    }
+
+    private Bytes apply(Bytes command, long leastMicros) {
+        micros = Math.max(micros + 1, leastMicros);
+        log.add(new StateMachine.Command(log.size() + 1, micros, command));
+        Bytes result = leader.apply(List.of(log.getLast())).getFirst();
+        assertThat(follower.apply(List.of(log.getLast()))).containsExactly(result);
+        return result;
+    }
+
+    private Bytes apply(Evaluation evaluation) {
+        Evaluation.Effect effect = (Evaluation.Effect) evaluation;
+        effect.parts().forEach(part -> apply(part, 0));
+        return apply(effect.command(), effect.revision().micros());
+    }
+
+    private Bytes encode(Write<?> message, EntityRequest.Once once) {
+        return EntityRequest.Call.of(notes.type(), "k", message, once).encode();
+    }
+
+    private Evaluation evaluate(Bytes request, Revision... discarded) {
+        var input = new EvaluationBatch.Input(1, Bytes.EMPTY, request, Long.MAX_VALUE);
+        leader.evaluator()
+                .submit(
+                        new EvaluationBatch(
+                                term,
+                                micros,
+                                List.of(discarded),
+                                List.of(input),
+                                false,
+                                growthRefusal));
+        return leader.evaluator().run(0, _ -> false).getFirst();
+    }
+
+    private Evaluation evaluate(Write<?> message) {
+        return evaluate(encode(message, null));
+    }
+
+    private static String reply(Bytes result) {
+        return switch (EntityResult.decode(result)) {
+            case EntityResult.Value(Bytes json) -> json.toUtf8();
+            case EntityResult.Failed(EntityException error) -> error.getMessage();
+            case EntityResult other -> other.toString();
+        };
+    }
+
+    private String ask(Write<?> message) {
+        return reply(apply(evaluate(message)));
+    }
+
+    /// Rule E1: otherwise each replica would run its own handler.
+    @Test
+    void aMessageBehindTheMarkerIsStale() {
+        assertThat(apply(encode(new Add(1), null), 0)).isEqualTo(EffectCommands.STALE);
+        assertThat(ask(new Add(0))).isEqualTo("0");
+    }
+
+    /// Rules E2 and E6: otherwise a write that was rejected would be part of the value.
+    @Test
+    void anEffectNeedsTheOneBeforeIt() {
+        var lost = (Evaluation.Effect) evaluate(new Add(1));
+        assertThat(apply(evaluate(new Add(10)))).isEqualTo(EffectCommands.STALE);
+
+        Evaluation first = evaluate(encode(new Add(10), null), lost.revision());
+        Evaluation second = evaluate(new Add(100));
+        assertThat(reply(apply(first))).isEqualTo("10");
+        assertThat(reply(apply(second))).isEqualTo("110");
+        assertThat(apply(first)).isEqualTo(EffectCommands.STALE);
+    }
+
+    /// Rule E4: otherwise a reply would rest on a write that never commits.
+    @Test
+    void aFailureIsCheckedLikeAChange() {
+        var _ = evaluate(new Add(1));
+        assertThat(apply(evaluate(new Allocate()))).isEqualTo(EffectCommands.STALE);
+    }
+
+    /// Rule E6.
+    @Test
+    void theOverlayEndsWithItsTerm() {
+        var _ = evaluate(new Add(1));
+        term++;
+        assertThat(ask(new Add(10))).isEqualTo("10");
+    }
+
+    /// Rule E8: otherwise revisions, and the stamps of collections, could repeat.
+    @Test
+    void timeAdvancesWhileTheClockStands() {
+        long first = ((Evaluation.Effect) evaluate(new Add(1))).revision().micros();
+        long second = ((Evaluation.Effect) evaluate(new Add(1))).revision().micros();
+        assertThat(first).isStrictlyBetween(micros, second);
+    }
+
+    /// Rule E11.
+    @Test
+    void aLargeEffectCountsOnlyWithAllItsParts() {
+        var large = (Evaluation.Effect) evaluate(new Fill(15));
+        assertThat(large.parts()).hasSize(7).allMatch(part -> part.length() < 4 << 20);
+        large.parts().stream().limit(6).forEach(part -> apply(part, 0));
+        assertThat(apply(large.command(), large.revision().micros()))
+                .isEqualTo(EffectCommands.STALE);
+        assertThat(follower.sizes()).isEmpty();
+
+        term++;
+        assertThat(ask(new Fill(15))).isEqualTo("15");
+        assertThat(follower.sizes().get("note").bytes()).isGreaterThan(15_000_000);
+    }
+
+    @Test
+    void aSmallChangeOfALargeValueHasASmallEntry() {
+        ask(new Store("x".repeat(100_000)));
+        assertThat(ask(new Add(1_000))).isEqualTo("1000");
+        assertThat(log.getLast().command().length()).isLessThan(300);
+        assertThat(ask(new Add(-1))).isEqualTo("999");
+        assertThat(follower.sizes()).isEqualTo(leader.sizes());
+    }
+
+    /// Rule E12: otherwise a full cluster could not be emptied.
+    @Test
+    void theDiskReserveAdmitsOnlyWritesThatDoNotGrow() {
+        ask(new Store("abc"));
+        growthRefusal = "the disk is full";
+        assertThat(evaluate(new Store("abcd")))
+                .isInstanceOf(Evaluation.Rejected.class)
+                .asString()
+                .contains("the disk is full");
+        assertThat(ask(new Store("xyz"))).isEqualTo("true");
+        assertThat(ask(new Empty())).isEqualTo("true");
+        assertThat(follower.sizes()).isEmpty();
+    }
+
+    /// Rule E13: otherwise one message would stop all replicas.
+    @Test
+    void anErrorOfTheJvmFailsOneCallAndIsNotKept() {
+        assertThat(ask(new Allocate())).contains("OutOfMemoryError");
+        Bytes once = encode(new Recurse(), new EntityRequest.Once("id", 1_000_000));
+        assertThat(reply(apply(evaluate(once)))).contains("StackOverflowError");
+        isCorrected = true;
+        assertThat(reply(apply(evaluate(once)))).isEqualTo("1");
+    }
+
+    /// Rule E10, and the remedy that the failure names.
+    @Test
+    void aValueThatDoesNotDecodeFailsItsCallsUntilItIsDeleted() {
+        ask(new Add(7));
+        leader.close();
+        leader =
+                open(
+                        Entity.of("note", new Renamed(0))
+                                .onWrite(
+                                        Add.class,
+                                        (note, add) ->
+                                                note.set(
+                                                                new Renamed(
+                                                                        note.get().total()
+                                                                                + add.amount()))
+                                                        .total()));
+        assertThat(leader.apply(log)).hasSize(2);
+
+        assertThat(ask(new Add(1))).contains("count", "--delete");
+        assertThat(reply(apply(evaluate(new EntityRequest.Delete("note", "k").encode()))))
+                .isEqualTo("true");
+        assertThat(ask(new Add(1))).isEqualTo("1");
+    }
+}

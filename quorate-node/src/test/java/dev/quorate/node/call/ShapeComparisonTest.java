@@ -1,0 +1,135 @@
+package dev.quorate.node.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.Sorted;
+import dev.quorate.message.Write;
+import dev.quorate.node.json.Shape;
+import dev.quorate.service.Since;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import org.junit.jupiter.api.Test;
+
+/// The changes of a program that a node accepts, and the remedies that it names for the others.
+class ShapeComparisonTest {
+    record Account(int balance, String owner) {}
+
+    record Renamed(int credit, String owner) {}
+
+    record KeptName(@JsonProperty("balance") int credit, String owner) {}
+
+    record Wider(long balance, String owner) {}
+
+    record Retyped(String balance, String owner) {}
+
+    record Unmarked(int balance, String owner, long stars) {}
+
+    record Marked(int balance, String owner, @Since(2) long stars) {}
+
+    record Outdated(int balance, @Deprecated String owner) {}
+
+    @JsonIgnoreProperties("owner")
+    record Removed(int balance) {}
+
+    record Pay(long amount) implements Write<Long> {}
+
+    record Deposit(long amount) implements Write<Long> {}
+
+    record DayFirst(long day, long id) {}
+
+    record IdFirst(long id, long day) {}
+
+    private static final Entity<Account> FIRST = account(new Account(0, null));
+
+    private Shape stored;
+    private boolean isRollback;
+
+    private static <S> Entity<S> account(S initial) {
+        return Entity.of("account", initial);
+    }
+
+    /// Starts a program in a cluster of several nodes; returns why it is refused.
+    private String start(Entity<?> program) {
+        var comparison =
+                new ShapeComparison(
+                        stored,
+                        ShapeComparison.shapeOf(program.type()),
+                        new ShapeComparison.Situation(
+                                program.type().changes(), 1, /* isShared= */ true, isRollback));
+        if (comparison.differences().isEmpty()) {
+            stored =
+                    Shape.read(
+                            new BytesReader(
+                                    comparison.merged().writeTo(new BytesWriter()).finish()));
+        }
+        return String.join("; ", comparison.differences());
+    }
+
+    @Test
+    void aFieldKeepsItsStoredName() {
+        assertThat(start(FIRST)).isEmpty();
+        assertThat(start(account(new Renamed(0, null))))
+                .contains("value.balance is missing", "@JsonProperty(\"balance\")");
+        assertThat(start(account(new KeptName(0, null)))).isEmpty();
+    }
+
+    @Test
+    void aFieldMayOnlyWiden() {
+        assertThat(start(FIRST)).isEmpty();
+        assertThat(start(account(new Retyped(null, null)))).contains("value.balance was int");
+        assertThat(start(account(new Wider(0, null)))).isEmpty();
+        assertThat(start(FIRST)).contains("value.balance was long");
+        assertThat(start(FIRST.allowChange("value.balance"))).isEmpty();
+    }
+
+    @Test
+    void aNewFieldNeedsAVersionAndMayBeWithdrawnBeforeItsUse() {
+        assertThat(start(FIRST)).isEmpty();
+        assertThat(start(account(new Unmarked(0, null, 0)))).contains("value.stars", "@Since(2)");
+        assertThat(start(account(new Marked(0, null, 0)))).isEmpty();
+        assertThat(start(FIRST)).isEmpty();
+    }
+
+    @Test
+    void aFieldIsDeprecatedBeforeItIsRemoved() {
+        assertThat(start(FIRST)).isEmpty();
+        assertThat(start(account(new Removed(0)))).contains("value.owner", "@Deprecated");
+        assertThat(start(account(new Outdated(0, null)))).isEmpty();
+        assertThat(start(account(new Removed(0)))).isEmpty();
+        assertThat(start(FIRST)).contains("value.owner was retired");
+    }
+
+    @Test
+    void theInitialValueStays() {
+        assertThat(start(FIRST)).isEmpty();
+        assertThat(start(account(new Account(100, null)))).contains("initial.balance");
+    }
+
+    @Test
+    void aMessageIsRenamedWithAnAliasOrRetired() {
+        assertThat(start(FIRST.onWrite(Pay.class, (_, _) -> 0L))).isEmpty();
+        Entity<Account> renamed = FIRST.onWrite(Deposit.class, (_, _) -> 0L);
+        assertThat(start(renamed)).contains("message Pay is missing", "alias(", "retire(\"Pay\")");
+        assertThat(start(renamed.alias(Deposit.class, "Pay"))).isEmpty();
+        assertThat(start(FIRST.retire("Pay"))).isEmpty();
+    }
+
+    @Test
+    void aCollectionKeepsItsNameAndTheOrderOfItsKeys() {
+        assertThat(start(FIRST.with(Sorted.of("log", DayFirst.class, Long.class)))).isEmpty();
+        assertThat(start(FIRST.with(Sorted.of("log", IdFirst.class, Long.class))))
+                .contains("collection log.key.day");
+        assertThat(start(FIRST)).contains("collection log is missing");
+        assertThat(start(FIRST.retire("log"))).isEmpty();
+    }
+
+    @Test
+    void aRollbackMayLackLaterMessages() {
+        assertThat(start(FIRST.onWrite(Pay.class, (_, _) -> 0L))).isEmpty();
+        isRollback = true;
+        assertThat(start(FIRST)).isEmpty();
+    }
+}

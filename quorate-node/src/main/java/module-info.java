@@ -26,7 +26,8 @@ module dev.quorate.node {
     exports dev.quorate.entity.wire to
             com.fasterxml.jackson.databind,
             dev.quorate.admin,
-            dev.quorate.entities;
+            dev.quorate.entities,
+            dev.quorate.rows;
     exports dev.quorate.node.boundary to
             dev.quorate.entities;
     exports dev.quorate.node.address to

@@ -90,6 +90,13 @@ public interface Codec<T extends @Nullable Object> {
         return this;
     }
 
+    /// The same format, which does not decode a number with a fraction as an integer.
+    ///
+    /// @hidden
+    default Codec<T> withoutTruncation() {
+        return this;
+    }
+
     /// The same format, which also decodes keys of maps that have half of a surrogate pair.
     /// Releases before cluster version 6 cannot.
     ///

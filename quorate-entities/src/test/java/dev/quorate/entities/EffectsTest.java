@@ -16,6 +16,7 @@ import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.message.Write;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -244,23 +245,42 @@ class EffectsTest {
         assertThat(reply(apply(evaluate(once)))).isEqualTo("1");
     }
 
+    /// Otherwise an old leader would overwrite what a newer one has stored in a rollout.
+    @Test
+    void aStoredFractionIsNotTruncated() {
+        for (String amount : List.of("3.0", "2.75")) {
+            run(
+                    Entity.of("note", BigDecimal.ZERO)
+                            .onWrite(
+                                    Store.class,
+                                    (note, store) ->
+                                            note.set(new BigDecimal(store.text())).signum() > 0));
+            ask(new Store(amount));
+            run(
+                    Entity.of("note", 0L)
+                            .onWrite(
+                                    Add.class, (note, add) -> note.set(note.get() + add.amount())));
+            assertThat(ask(new Add(1))).contains(amount.equals("3.0") ? "4" : "fraction");
+        }
+    }
+
+    private void run(Entity<?> program) {
+        leader.close();
+        leader = open(program);
+        assertThat(leader.apply(log)).hasSameSizeAs(log);
+    }
+
     /// Rule E10, and the remedy that the failure names.
     @Test
     void aValueThatDoesNotDecodeFailsItsCallsUntilItIsDeleted() {
         ask(new Add(7));
-        leader.close();
-        leader =
-                open(
-                        Entity.of("note", new Renamed(0))
-                                .onWrite(
-                                        Add.class,
-                                        (note, add) ->
-                                                note.set(
-                                                                new Renamed(
-                                                                        note.get().total()
-                                                                                + add.amount()))
-                                                        .total()));
-        assertThat(leader.apply(log)).hasSize(2);
+        run(
+                Entity.of("note", new Renamed(0))
+                        .onWrite(
+                                Add.class,
+                                (note, add) ->
+                                        note.set(new Renamed(note.get().total() + add.amount()))
+                                                .total()));
 
         assertThat(ask(new Add(1))).contains("count", "--delete");
         assertThat(reply(apply(evaluate(new EntityRequest.Delete("note", "k").encode()))))

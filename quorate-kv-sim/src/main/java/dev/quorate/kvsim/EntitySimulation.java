@@ -145,6 +145,7 @@ public final class EntitySimulation {
         try {
             Model own = model.get();
             program.compareAfterEachBatch();
+            program.isRehearsal = true;
             program.start(
                     StoreScenario.STORE_CALM
                             .config(program.random)

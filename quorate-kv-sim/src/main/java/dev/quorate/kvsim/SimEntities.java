@@ -94,6 +94,9 @@ final class SimEntities extends SimProgram {
     /// at the end.
     private @Nullable Map<List<Long>, Long> digests;
 
+    /// Whether a write must not wait for the end of a rollout, because its caller would fail.
+    boolean isRehearsal;
+
     /// Nodes that a [Disaster] has taken.
     int lostNodes;
 
@@ -370,7 +373,8 @@ final class SimEntities extends SimProgram {
                                                 ending.accept(() -> result);
                                             } catch (RuntimeException failure) {
                                                 lastFailure = failure.toString();
-                                                if (!isTransient(failure)) {
+                                                if (!isTransient(failure)
+                                                        || waitsForRollout(failure)) {
                                                     ending.accept(() -> {
                                                         throw failure;
                                                     });
@@ -380,6 +384,12 @@ final class SimEntities extends SimProgram {
                                             node.calls().removeIf(CompletableFuture::isDone);
                                         }));
         return callers.join(ended);
+    }
+
+    private boolean waitsForRollout(RuntimeException failure) {
+        return isRehearsal
+                && hasOldNodes()
+                && String.valueOf(failure.getMessage()).contains("ask isActive(");
     }
 
     private static boolean isTransient(RuntimeException failure) {

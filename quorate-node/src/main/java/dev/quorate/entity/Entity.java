@@ -54,7 +54,8 @@ public final class Entity<S> {
     public static <S> Entity<S> of(String name, Class<S> valueType, S initial, Module... modules) {
         EntityFormats formats =
                 modules.length == 0 ? EntityFormats.STANDARD : new EntityFormats(List.of(modules));
-        StoredType value = formats.strict(valueType, "the value of entity " + name);
+        StoredType value =
+                formats.strict(valueType, "the value of entity " + name).withoutTruncation();
         Bytes encoded = value.encodeVerified(initial);
         return new Entity<>(
                 new EntityType(
@@ -88,7 +89,9 @@ public final class Entity<S> {
                         new EntityType.Elements(
                                 collection,
                                 StoredType.of("a key" + place, keys, EntityLimits.KEY_BYTES),
-                                type.formats().strict(collection.valueType(), "a value" + place))));
+                                type.formats()
+                                        .strict(collection.valueType(), "a value" + place)
+                                        .withoutTruncation())));
     }
 
     /// Handles a write. If the handler throws, nothing changes; a [dev.quorate.message.Refusal]

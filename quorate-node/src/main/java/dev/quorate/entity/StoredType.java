@@ -19,6 +19,11 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
         return new StoredType(what, (Codec<@Nullable Object>) codec, bytesMax);
     }
 
+    /// For values and elements, which another program may have written and this one writes back.
+    StoredType withoutTruncation() {
+        return new StoredType(what, codec.withoutTruncation(), bytesMax);
+    }
+
     /// Encodes a value.
     ///
     /// @throws EntityException whose own message is equal on all replicas

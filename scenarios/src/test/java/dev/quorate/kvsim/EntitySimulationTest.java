@@ -81,6 +81,6 @@ class EntitySimulationTest {
                                                 () -> new Hits(bad))
                                         .seeds(1, 1)
                                 ::run)
-                .hasMessageFindingMatch("differ|needs version 2");
+                .hasMessageContaining("ask isActive(2)");
     }
 }

@@ -120,7 +120,9 @@ final class ShapeComparison {
         if (situation.changes().allowed().contains(path) || stored.kind().equals(Shape.UNKNOWN)) {
             return active(own);
         }
-        if (own.kind().equals(Shape.UNKNOWN)) {
+        // after a rollback, a number that does not fit fails its calls
+        if (own.kind().equals(Shape.UNKNOWN)
+                || (situation.isRollback() && widens(own.kind(), stored.kind()))) {
             return stored;
         }
         if (!own.kind().equals(stored.kind()) && !widens(stored.kind(), own.kind())) {

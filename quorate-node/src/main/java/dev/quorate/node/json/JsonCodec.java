@@ -3,6 +3,7 @@ package dev.quorate.node.json;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
@@ -44,6 +45,9 @@ record JsonCodec<T extends @Nullable Object>(
 
     /// An attribute of the readers of [#withAnyText].
     private static final Object ANY_TEXT = new Object();
+
+    /// An attribute of the readers of [#withoutTruncation].
+    private static final Object WHOLE_NUMBERS = new Object();
 
     /// How the type relates to those of other versions of the program.
     ///
@@ -116,7 +120,13 @@ record JsonCodec<T extends @Nullable Object>(
     public T decode(Bytes encoded) {
         byte[] source = encoded.toByteArray();
         try {
-            return readerOf(at -> at < source.length ? source[(int) at] : -1).readValue(source);
+            ObjectReader own = readerOf(at -> at < source.length ? source[(int) at] : -1);
+            if (own.getAttributes().getAttribute(WHOLE_NUMBERS) == null) {
+                return own.readValue(source);
+            }
+            try (JsonParser in = new WholeNumbers(own.createParser(source))) {
+                return own.readValue(in);
+            }
         } catch (IOException failure) {
             return decodeAfter(failure, () -> encoded);
         }
@@ -233,6 +243,19 @@ record JsonCodec<T extends @Nullable Object>(
     public Codec<T> withAnyText() {
         return new JsonCodec<T>(
                 reader.withAttribute(ANY_TEXT, true),
+                writer,
+                evolution,
+                older,
+                stricter,
+                marks,
+                values,
+                fallback);
+    }
+
+    @Override
+    public Codec<T> withoutTruncation() {
+        return new JsonCodec<T>(
+                reader.withAttribute(WHOLE_NUMBERS, true),
                 writer,
                 evolution,
                 older,

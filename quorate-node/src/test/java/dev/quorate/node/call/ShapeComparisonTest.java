@@ -29,6 +29,7 @@ class ShapeComparisonTest {
 
     record Marked(int balance, String owner, @Since(2) long stars) {}
 
+    @SuppressWarnings("deprecation") // javac notes that it has no effect on the parameter
     record Outdated(int balance, @Deprecated String owner) {}
 
     @JsonIgnoreProperties("owner")
@@ -127,8 +128,8 @@ class ShapeComparisonTest {
     }
 
     @Test
-    void aRollbackMayLackLaterMessages() {
-        assertThat(start(FIRST.onWrite(Pay.class, (_, _) -> 0L))).isEmpty();
+    void aRollbackMayLackLaterMessagesAndWiderIntegers() {
+        assertThat(start(account(new Wider(0, null)).onWrite(Pay.class, (_, _) -> 0L))).isEmpty();
         isRollback = true;
         assertThat(start(FIRST)).isEmpty();
     }

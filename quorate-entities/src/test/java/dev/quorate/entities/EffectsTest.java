@@ -1,18 +1,22 @@
 package dev.quorate.entities;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.StateMachine;
+import dev.quorate.boundary.CallDetached;
 import dev.quorate.effect.EffectCommands;
 import dev.quorate.effect.Evaluation;
 import dev.quorate.effect.EvaluationBatch;
 import dev.quorate.effect.Revision;
 import dev.quorate.entities.machine.EntityMachine;
+import dev.quorate.entities.machine.HostedEntities;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.Sorted;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.message.Write;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -37,6 +41,8 @@ class EffectsTest {
     record Recurse() implements Write<Long> {}
 
     record Allocate() implements Write<Long> {}
+
+    record Hang() implements Write<Long> {}
 
     record Note(long count, String text) {}
 
@@ -243,6 +249,41 @@ class EffectsTest {
         assertThat(reply(apply(evaluate(once)))).contains("StackOverflowError");
         isCorrected = true;
         assertThat(reply(apply(evaluate(once)))).isEqualTo("1");
+    }
+
+    /// Rule E13: otherwise a handler that hangs would hold up its slot for ever.
+    @Test
+    void aDetachedHandlerFailsAtItsTimeLimit() {
+        HostedEntities host =
+                Entities.of(
+                                notes.onWrite(
+                                        Hang.class,
+                                        (note, _) -> {
+                                            // what the watchdog does, and the thread that takes
+                                            // over the lane
+                                            assertThat(
+                                                            IntStream.range(0, 3)
+                                                                    .anyMatch(_ ->
+                                                                            leader.evaluator()
+                                                                                    .detachCall()))
+                                                    .isTrue();
+                                            leader.evaluator().resume(0);
+                                            return note.set(new Note(99, "")).count();
+                                        }))
+                        .inMemory();
+        host.simulate(RowEffect.PART_BYTES, _ -> {}); // it never ends
+        leader.close();
+        leader = host.open(GROUP);
+        assertThat(leader.apply(log)).hasSize(1);
+        Bytes hang =
+                EntityRequest.Call.of(host.types().get("note"), "k", new Hang(), null).encode();
+        assertThatThrownBy(() -> evaluate(hang)).isInstanceOf(CallDetached.class);
+
+        assertThat(leader.evaluator().run(59_000_000_000L, _ -> false)).isEmpty();
+        assertThat(reply(apply(leader.evaluator().run(60_000_000_000L, _ -> false).getFirst())))
+                .contains("has not returned in time");
+        assertThat(host.report().hung()).singleElement().asString().contains("Hang", "key k");
+        assertThat(ask(new Add(1))).isEqualTo("1");
     }
 
     /// Otherwise an old leader would overwrite what a newer one has stored in a rollout.

@@ -86,6 +86,7 @@ public enum EffectScenario implements CountingScenario {
         EntityScenario.awaitTimers(program);
         program.run(clients::check);
         requireNoRecords(program);
+        clients.checkFairness();
     }
 
     private static void upgrade(SimEntities program) {

@@ -14,8 +14,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /// Appends to the chains of a few [RandomEntity]s, and checks every reply against their final
 /// state.
@@ -27,6 +30,9 @@ final class RandomEntityClients {
                     "{" + SimBank.ACCOUNTS.getFirst() + "}twin",
                     SimBank.ACCOUNTS.get(1),
                     SimBank.ACCOUNTS.get(2));
+
+    private static final String CONTENDED = "contended";
+    private static final int OVERTAKING_MAX = 100;
 
     private final SimEntities program;
     private final Prng random;
@@ -121,6 +127,43 @@ final class RandomEntityClients {
         require(tip.length() >= lengthMin, key, () -> tip + " misses an earlier link");
         seen(key).tips.add(tip);
         seen(key).length = Math.max(seen(key).length, tip.length());
+    }
+
+    /// Rule E7: a write gets its turn among transactions that queue for its key. One of three
+    /// attempts suffices, since a write may also be slow for other reasons.
+    void checkFairness() {
+        int fewest =
+                IntStream.range(0, 3)
+                        .map(_ -> overtakingTransactions())
+                        .filter(count -> count < OVERTAKING_MAX)
+                        .findFirst()
+                        .orElse(OVERTAKING_MAX);
+        require(fewest < OVERTAKING_MAX, CONTENDED, () -> "transactions starve its writes");
+    }
+
+    private int overtakingTransactions() {
+        AtomicInteger commits = new AtomicInteger();
+        AtomicBoolean isWritten = new AtomicBoolean();
+        for (int caller = 0; caller < 6; caller++) {
+            program.spawn(client -> {
+                while (!isWritten.get() && commits.get() < OVERTAKING_MAX) {
+                    Append append = new Append(++lastId, /* mayFail= */ false);
+                    client.transact(
+                            List.of(CONTENDED),
+                            tx -> tx.ask(types.apply(client), CONTENDED, append));
+                    commits.incrementAndGet();
+                }
+            });
+        }
+        program.cluster.await(
+                "a transaction",
+                ClusterRest.LIMIT,
+                () -> commits.get() > 0 ? "" : "none has committed");
+        program.run(client -> {
+            client.ask(types.apply(client), CONTENDED, new Append(++lastId, /* mayFail= */ false));
+            isWritten.set(true);
+        });
+        return commits.get();
     }
 
     /// Checks the end of a run, after all timers.

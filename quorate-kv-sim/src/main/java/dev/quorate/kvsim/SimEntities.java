@@ -274,7 +274,8 @@ final class SimEntities extends SimProgram {
                 });
     }
 
-    private void spawn(Consumer<EntitySimulation.Client> operation) {
+    /// Starts one client.
+    void spawn(Consumer<EntitySimulation.Client> operation) {
         Running any = random.pick(List.copyOf(ready.values()));
         busy++;
         callers.spawn(() -> {

@@ -152,7 +152,10 @@ final class SimEntities extends SimProgram {
 
         @Override
         public EffectEvaluator evaluator() {
-            return ((EntityMachine) machine()).evaluator();
+            EffectEvaluator own = ((EntityMachine) machine()).evaluator();
+            return isRehearsal
+                    ? new ObservedEvaluator(own, SimEntities.this::requireNoWaitForRollout)
+                    : own;
         }
 
         @Override
@@ -374,8 +377,7 @@ final class SimEntities extends SimProgram {
                                                 ending.accept(() -> result);
                                             } catch (RuntimeException failure) {
                                                 lastFailure = failure.toString();
-                                                if (!isTransient(failure)
-                                                        || waitsForRollout(failure)) {
+                                                if (!isTransient(failure)) {
                                                     ending.accept(() -> {
                                                         throw failure;
                                                     });
@@ -387,10 +389,14 @@ final class SimEntities extends SimProgram {
         return callers.join(ended);
     }
 
-    private boolean waitsForRollout(RuntimeException failure) {
-        return isRehearsal
-                && hasOldNodes()
-                && String.valueOf(failure.getMessage()).contains("ask isActive(");
+    private void requireNoWaitForRollout(Outcome.Rejected rejected) {
+        if (hasOldNodes() && rejected.sentence().contains("ask isActive(")) {
+            cluster.after(
+                    0,
+                    () -> {
+                        throw cluster.unsafe(rejected.sentence());
+                    });
+        }
     }
 
     private static boolean isTransient(RuntimeException failure) {

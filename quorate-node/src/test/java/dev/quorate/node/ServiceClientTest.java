@@ -263,6 +263,7 @@ class ServiceClientTest {
         Service<String, Void, Object> service = Json.service("fragile", Fragile::new);
         String large = "x".repeat(1 << 20);
         prepareWithFrequentSaves();
+        GroupId owner;
         try (Quorate node = Quorate.startSingle(directory, Services.of(service))) {
             ServiceClient<String, Void, Object> client =
                     node.service(service).withDeadline(Duration.ofMinutes(1));
@@ -274,7 +275,7 @@ class ServiceClientTest {
                             node.lifecycle().describe().contains("service fragile cannot encode"));
 
             VShardId vshard = KeySlot.vshardOf(Bytes.utf8("k").toByteArray());
-            GroupId owner = node.vshards().groupOf(vshard);
+            owner = node.vshards().groupOf(vshard);
             node.vshards().move(vshard, node.vshards().addGroup(owner));
             assertThat(node.vshards().await(vshard, Duration.ofMinutes(1))).isTrue();
             assertThat(node.vshards().groupOf(vshard)).isEqualTo(owner);
@@ -285,7 +286,7 @@ class ServiceClientTest {
                     .until(() ->
                             node.lifecycle().describe().contains("service fragile cannot load"));
         }
-        assertThat(isSaved(directory.resolve("states"))).isFalse();
+        assertThat(isSaved(owner)).isFalse();
 
         try (Quorate node = Quorate.startSingle(directory, Services.of(service))) {
             ServiceClient<String, Void, Object> client =
@@ -293,9 +294,7 @@ class ServiceClientTest {
             assertThat(client.read("k")).isEqualTo(true);
             client.write("k", large);
             Trio.patiently()
-                    .until(() ->
-                            isSaved(directory.resolve("states"))
-                                    && node.lifecycle() instanceof Lifecycle.Ready);
+                    .until(() -> isSaved(owner) && node.lifecycle() instanceof Lifecycle.Ready);
         }
     }
 
@@ -308,6 +307,13 @@ class ServiceClientTest {
                         1,
                         1,
                         directory));
+    }
+
+    private boolean isSaved(GroupId group) throws IOException {
+        String name = "g%016x-.*\\.state".formatted(group.value());
+        try (Stream<Path> files = Files.list(directory.resolve("states"))) {
+            return files.anyMatch(file -> file.getFileName().toString().matches(name));
+        }
     }
 
     private static boolean isSaved(Path states) throws IOException {

@@ -22,6 +22,7 @@ import dev.quorate.types.PrintableText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -175,7 +176,10 @@ record Handlers(
         String detail =
                 cause == null
                                 || String.valueOf(error.getMessage())
-                                        .contains(String.valueOf(messageOf(cause)))
+                                        .contains(
+                                                Objects.requireNonNullElse(
+                                                        messageOf(cause),
+                                                        cause.getClass().getName()))
                         ? ""
                         : ": " + UserCode.describe(cause);
         code.get()

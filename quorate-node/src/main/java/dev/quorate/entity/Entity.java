@@ -67,8 +67,7 @@ public final class Entity<S> {
                         Map.of(),
                         null,
                         value.codec().version(),
-                        null,
-                        EntityType.Changes.NONE));
+                        null));
     }
 
     /// Gives each entity a sorted collection.

@@ -17,11 +17,26 @@ public final class EntityFormats {
     public static final EntityFormats STANDARD = new EntityFormats(List.of());
 
     private final JsonFormats json;
+    private final EntityType.Changes changes;
     private final Map<Class<?>, StoredType> lenient = new ConcurrentHashMap<>();
 
     /// Creates the formats with further modules of Jackson.
     public EntityFormats(List<Module> modules) {
-        json = new JsonFormats(modules);
+        this(new JsonFormats(modules), EntityType.Changes.NONE);
+    }
+
+    private EntityFormats(JsonFormats json, EntityType.Changes changes) {
+        this.json = json;
+        this.changes = changes;
+    }
+
+    /// How the formats differ on purpose from those of earlier programs.
+    EntityType.Changes changes() {
+        return changes;
+    }
+
+    EntityFormats with(EntityType.Changes next) {
+        return new EntityFormats(json, next);
     }
 
     /// For what a program must understand completely, because it may write it back.

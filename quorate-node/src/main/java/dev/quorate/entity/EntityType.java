@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// @param handlers by the names of their messages
 /// @param version the highest [dev.quorate.service.Since] of all its types
 /// @param adapted the service of a [ServiceAdapter]
-/// @param changes what this program changes on purpose
 /// @hidden
 public record EntityType(
         String name,
@@ -29,8 +28,7 @@ public record EntityType(
         Map<String, Handler> handlers,
         @Nullable Consumer<EntityHandle<Object>> timer,
         int version,
-        @Nullable Service<?, ?, ?> adapted,
-        Changes changes) {
+        @Nullable Service<?, ?, ?> adapted) {
 
     /// Differences from earlier programs that the check of the shape accepts.
     ///
@@ -96,8 +94,7 @@ public record EntityType(
                 handlers,
                 timer,
                 Math.max(version, added.values().codec().version()),
-                adapted,
-                changes);
+                adapted);
     }
 
     EntityType with(Handler added) {
@@ -112,8 +109,7 @@ public record EntityType(
                 plus(handlers, added.name(), added),
                 timer,
                 Math.max(version, needed),
-                adapted,
-                changes);
+                adapted);
     }
 
     EntityType withTimer(Consumer<EntityHandle<Object>> handler) {
@@ -121,16 +117,7 @@ public record EntityType(
             throw new IllegalArgumentException(this + " has a handler for its timer already");
         }
         return new EntityType(
-                name,
-                formats,
-                value,
-                initial,
-                collections,
-                handlers,
-                handler,
-                version,
-                adapted,
-                changes);
+                name, formats, value, initial, collections, handlers, handler, version, adapted);
     }
 
     EntityType withAlias(Class<?> message, String alias) {
@@ -157,22 +144,25 @@ public record EntityType(
                 plus(others, alias, renamed),
                 timer,
                 version,
-                adapted,
-                changes);
+                adapted);
+    }
+
+    /// What this program changes on purpose.
+    public Changes changes() {
+        return formats.changes();
     }
 
     EntityType with(Changes next) {
         return new EntityType(
                 name,
-                formats,
+                formats.with(next),
                 value,
                 initial,
                 collections,
                 handlers,
                 timer,
                 version,
-                adapted,
-                next);
+                adapted);
     }
 
     private <T> Map<String, T> plus(Map<String, T> known, String key, T added) {

@@ -88,8 +88,7 @@ public final class ServiceAdapter<C, Q extends @Nullable Object, A extends @Null
                         Map.of(),
                         this::wake,
                         service.version(),
-                        service,
-                        EntityType.Changes.NONE);
+                        service);
         entity =
                 new Entity<>(
                         type.with(

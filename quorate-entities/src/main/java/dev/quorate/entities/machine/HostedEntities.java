@@ -54,6 +54,12 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     private @Nullable RowStorage own;
     private boolean isClosed;
 
+    /// Without retired types.
+    public HostedEntities(
+            Map<String, EntityType> types, @Nullable RowHost store, Supplier<RowStorage> opener) {
+        this(types, Set.of(), store, opener);
+    }
+
     /// @param store shares its rows; null if the entities have their own
     /// @param opener opens these at their first use, when the node has checked and locked its
     ///   directory

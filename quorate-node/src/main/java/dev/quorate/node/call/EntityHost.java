@@ -45,20 +45,28 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
     Map<String, EntityType> types();
 
     /// The names of the types that this program has given up on purpose.
-    Set<String> retired();
+    default Set<String> retired() {
+        return Set.of();
+    }
 
     /// Passes the node's side to the handlers.
-    void runIn(HandlerContext context);
+    default void runIn(HandlerContext context) {}
 
     /// The handlers that hang, and the timers that fail.
-    HandlerReport report();
+    default HandlerReport report() {
+        return HandlerReport.NONE;
+    }
 
     /// Lists the keys of a type that need not be hosted, each with an empty value.
-    ScanOperation<?, String, Map.Entry<String, Bytes>> keys();
+    default ScanOperation<?, String, Map.Entry<String, Bytes>> keys() {
+        throw new UnsupportedOperationException("this host cannot list its entities");
+    }
 
     /// Lists the keys of a type whose timers fail, each with an encoded
     /// [dev.quorate.entity.wire.TimerFailure].
-    ScanOperation<?, String, Map.Entry<String, Bytes>> failedTimers();
+    default ScanOperation<?, String, Map.Entry<String, Bytes>> failedTimers() {
+        throw new UnsupportedOperationException("this host cannot list its timers");
+    }
 
     /// The query with which a transaction first reads an entity.
     SlotBytes fetching(String type, String key);

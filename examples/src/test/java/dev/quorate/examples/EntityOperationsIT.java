@@ -16,6 +16,7 @@ import dev.quorate.message.Read;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
 import dev.quorate.node.EntityRef;
+import dev.quorate.node.EntitySet;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.call.ProgramShapes;
 import dev.quorate.node.directory.StartRefused;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -183,6 +185,36 @@ class EntityOperationsIT {
                     .contains("No timer");
         } finally {
             release.complete(0L);
+        }
+    }
+
+    record Wait() implements Read<Long> {}
+
+    @Test
+    void aHandlerThatHangsInAskEachEndsOnlyItsQuery() throws Exception {
+        CompletableFuture<Long> release = new CompletableFuture<>();
+        Entity<Long> type =
+                Entity.of("job", 0L)
+                        .onWrite(Arm.class, (job, _) -> job.set(1L))
+                        .onRead(Wait.class, (_, _) -> release.join())
+                        .onRead(Now.class, (job, _) -> job.time());
+        try (Quorate node = Quorate.startSingle(directory, Entities.of(type));
+                NodeAdmin admin = admin(node)) {
+            node.entity(type, "ada").withDeadline(LIMIT).ask(new Arm());
+            EntitySet all = node.entities(type).with(node.queries().within(Duration.ofSeconds(2)));
+            assertThatThrownBy(() -> count(all, new Wait())).hasMessageContaining("deadline");
+            awaitProblem(admin, "handler-hung", "Wait of entity job, key ada");
+            assertThatThrownBy(() -> count(all, new Wait()))
+                    .hasMessageContaining("has not returned");
+            assertThat(count(node.entities(type), new Now())).isOne();
+        } finally {
+            release.complete(0L);
+        }
+    }
+
+    private static <R> long count(EntitySet entities, Read<R> message) {
+        try (Stream<Map.Entry<String, R>> replies = entities.askEach(message)) {
+            return replies.toList().size();
         }
     }
 

@@ -37,9 +37,9 @@ public final class EntitySet {
     /// order. A reply that is null or an empty `Optional` is left out, so a handler can filter
     /// where the data is.
     ///
-    /// Handlers run on query threads, as fast as the caller takes their replies, and delay no
+    /// Handlers run beside the groups, as fast as the caller takes their replies, and delay no
     /// write. The stream must be closed. It throws like [EntityRef#ask] at the first refusal or
-    /// failure.
+    /// failure, and at the query's deadline.
     public <R> Stream<Map.Entry<String, R>> askEach(Read<R> message) {
         HandlerScope.requireOutside();
         EntityCall<R> call = EntityCall.of(node.machines(), type, "", message, null);

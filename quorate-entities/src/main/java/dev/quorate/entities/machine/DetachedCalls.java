@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /// The handlers of a node that have left their lanes and still run. Java cannot stop a thread, so
@@ -16,10 +17,17 @@ final class DetachedCalls {
     private static final int THREADS_MAX = 256;
     private static final int LISTED_MAX = 8;
 
+    private static final Executor SCAN_THREADS =
+            Executors.newCachedThreadPool(
+                    Thread.ofPlatform().name("quorate-ask-each").daemon().factory());
+
     private final Queue<LaneCall> running = new ConcurrentLinkedQueue<>();
 
     /// Runs the last step of a detached call; a simulator delays it.
     volatile Executor endings = Runnable::run;
+
+    /// Runs the handlers of a [ScanCalls]; a simulator runs them at once.
+    volatile Executor scans = SCAN_THREADS;
 
     void add(LaneCall call) {
         running.add(call);

@@ -33,6 +33,7 @@ public final class EntityMachine extends RowMachine
         implements Viewable<FrozenEntities>, EffectEvaluator.Source {
     private final AtomicReference<UserCode> code;
     private final Handlers handlers;
+    private final DetachedCalls detached;
     private final EntityEvaluator evaluator;
     private final Consumer<EntityMachine> onClose;
 
@@ -67,6 +68,7 @@ public final class EntityMachine extends RowMachine
         this.onClose = onClose;
         code = links.code;
         handlers = links.handlers(node);
+        detached = node.detached();
         evaluator = new EntityEvaluator(this, handlers, node, partBytes);
         links.machine.set(this);
     }
@@ -162,7 +164,11 @@ public final class EntityMachine extends RowMachine
     public FrozenEntities view() {
         FrozenRows frozen = freeze();
         return new FrozenEntities(
-                this, handlers, frozen, evaluator.readMicros(frozen.status().stampMicros()));
+                this,
+                handlers,
+                detached,
+                frozen,
+                evaluator.readMicros(frozen.status().stampMicros()));
     }
 
     /// Opens an entity for a test, until the next entry.

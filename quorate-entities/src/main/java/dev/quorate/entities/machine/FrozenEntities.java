@@ -3,7 +3,6 @@ package dev.quorate.entities.machine;
 import dev.quorate.api.MaskedReader;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityRequest.Call;
-import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.kv.engine.RowOrder;
 import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityName;
@@ -15,11 +14,11 @@ import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +28,9 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
     private static final int PAGE_ROWS = 256;
 
     private static final int PAGE_BYTES = 1 << 20;
-    private static final EntityResult NOTHING = new EntityResult.Value(Bytes.utf8("null"));
 
     private final Handlers handlers;
+    private final DetachedCalls detached;
     private final FrozenRows frozen;
 
     private final EntityMachine machine;
@@ -40,7 +39,13 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
     private final AtomicInteger users = new AtomicInteger(1);
 
     /// @param micros the time of its reads
-    FrozenEntities(EntityMachine machine, Handlers handlers, FrozenRows frozen, long micros) {
+    FrozenEntities(
+            EntityMachine machine,
+            Handlers handlers,
+            DetachedCalls detached,
+            FrozenRows frozen,
+            long micros) {
+        this.detached = detached;
         this.machine = machine;
         this.handlers = handlers;
         this.frozen = frozen;
@@ -74,7 +79,8 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
     /// Asks each entity of the call's type in some vShards.
     Iterator<Map.Entry<String, Bytes>> askEach(Bytes query, VShardSet mask, Budget budget) {
         Call call = callIn(query);
-        return new Results(call.type(), (name, head) -> ask(call, name, head), mask, budget);
+        ScanCalls calls = new ScanCalls(handlers, detached, call, frozen, micros);
+        return new Results(call.type(), heads -> calls.ask(heads, budget), mask, budget);
     }
 
     /// Lists the heads of a type, without its classes.
@@ -82,28 +88,27 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
     /// @param valueOf gives what is listed for a head
     Iterator<Map.Entry<String, Bytes>> list(
             String type, Function<EntityHead, Bytes> valueOf, VShardSet mask, Budget budget) {
-        return new Results(type, (_, head) -> valueOf.apply(head), mask, budget);
+        return new Results(
+                type,
+                heads -> {
+                    Map.Entry<Bytes, Bytes> head = heads.remove();
+                    return List.of(
+                            Map.entry(
+                                    Rows.entityOf(head.getKey()).name().toUtf8(),
+                                    valueOf.apply(EntityHead.decode(head.getValue()))));
+                },
+                mask,
+                budget);
     }
 
-    private @Nullable Bytes ask(Call call, EntityName name, EntityHead head) {
-        EntityResult result =
-                Handlers.unlessUnsupported(() ->
-                        handlers.execute(
-                                call,
-                                new ReadHandle(
-                                        handlers.type(call.type()),
-                                        name,
-                                        head,
-                                        frozen.view(),
-                                        frozen.rows(),
-                                        micros),
-                                Handlers.Place.COPY));
-        return result.equals(NOTHING) ? null : result.encode();
+    private interface Visitor {
+        /// Takes at least one head, and returns the rows for those that it has taken.
+        List<Map.Entry<String, Bytes>> visit(Queue<Map.Entry<Bytes, Bytes>> heads);
     }
 
     private final class Results implements Iterator<Map.Entry<String, Bytes>> {
         private final String type;
-        private final BiFunction<EntityName, EntityHead, @Nullable Bytes> results;
+        private final Visitor visitor;
         private final VShardSet mask;
         private final Budget budget;
         private final ArrayDeque<Map.Entry<Bytes, Bytes>> heads = new ArrayDeque<>();
@@ -113,16 +118,11 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
         private @Nullable Bytes from;
 
         private long pageBytes;
-        private Map.@Nullable Entry<String, Bytes> next;
+        private final Queue<Map.Entry<String, Bytes>> found = new ArrayDeque<>();
 
-        /// @param results gives null to leave an entity out
-        Results(
-                String type,
-                BiFunction<EntityName, EntityHead, @Nullable Bytes> results,
-                VShardSet mask,
-                Budget budget) {
+        Results(String type, Visitor visitor, VShardSet mask, Budget budget) {
             this.type = type;
-            this.results = results;
+            this.visitor = visitor;
             this.mask = mask;
             this.budget = budget;
             vshard = mask.next(0);
@@ -130,15 +130,15 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
 
         @Override
         public boolean hasNext() {
-            while (next == null && (vshard >= 0 || !heads.isEmpty())) {
+            while (found.isEmpty() && (vshard >= 0 || !heads.isEmpty())) {
                 budget.check();
                 if (heads.isEmpty()) {
                     readPage();
                 } else {
-                    visit(heads.remove());
+                    found.addAll(visitor.visit(heads));
                 }
             }
-            return next != null;
+            return !found.isEmpty();
         }
 
         private void readPage() {
@@ -165,20 +165,12 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
             vshard = from == null ? mask.next(vshard + 1) : vshard;
         }
 
-        private void visit(Map.Entry<Bytes, Bytes> head) {
-            EntityName name = Rows.entityOf(head.getKey());
-            Bytes result = results.apply(name, EntityHead.decode(head.getValue()));
-            next = result == null ? null : Map.entry(name.name().toUtf8(), result);
-        }
-
         @Override
         public Map.Entry<String, Bytes> next() {
             if (!hasNext()) {
                 throw new NoSuchElementException();
             }
-            Map.Entry<String, Bytes> found = Objects.requireNonNull(next);
-            next = null;
-            return found;
+            return found.remove();
         }
     }
 

@@ -82,6 +82,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     public void simulate(int smallPartBytes, Executor endings) {
         partBytes = smallPartBytes;
         node.detached().endings = endings;
+        node.detached().scans = Runnable::run;
     }
 
     @Override

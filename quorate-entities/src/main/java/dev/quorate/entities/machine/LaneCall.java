@@ -67,6 +67,15 @@ final class LaneCall implements RowSource {
         this.deadlineNanos = deadlineNanos;
     }
 
+    /// A call that never was on a lane.
+    static LaneCall onView(Subject subject, RowSource view) {
+        LaneCall call =
+                new LaneCall(subject, /* isRead= */ true, view, () -> new View(view, () -> {}), 0);
+        call.resumed = call.lock.newCondition();
+        call.state = State.ON_VIEW;
+        return call;
+    }
+
     @Override
     public @Nullable Bytes get(Bytes key) {
         enter();

@@ -157,10 +157,10 @@ public final class NodeCore {
         checker.compareStatesEvery(interval);
     }
 
-    /// Has the replicas of this node's groups compared once, this long after its start: it may run
-    /// another program than the others. Called before the first step, if at all.
-    public void compareStatesAfter(Duration delay) {
-        checker.compareStatesAfter(delay);
+    /// Has the replicas of this node's groups compared soon, unless this is its first start: it may
+    /// run another program than the others. Called before the first step, if at all.
+    public void compareStatesAfterRestart(long bootEpoch) {
+        checker.compareStatesAfterRestart(bootEpoch);
     }
 
     /// Sets the memory for results that are kept for retries (`ResultBudget.limit`). Called before

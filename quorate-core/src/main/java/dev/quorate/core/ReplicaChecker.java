@@ -42,6 +42,9 @@ final class ReplicaChecker {
     private static final long BUSY_NANOS = 50_000_000;
     private static final long REQUEST_NANOS = 2_000_000_000;
 
+    /// Long enough to catch up, and to apply some commands with a new program.
+    private static final long AFTER_RESTART_NANOS = 15_000_000_000L;
+
     /// Comparisons of states that a node drives at a time; each holds a view on every replica.
     private static final int SCANS_MAX = 8;
 
@@ -93,8 +96,8 @@ final class ReplicaChecker {
                         schedule.startNanos());
     }
 
-    void compareStatesAfter(Duration delay) {
-        requestNanos = schedule.startNanos() + delay.toNanos();
+    void compareStatesAfterRestart(long bootEpoch) {
+        requestNanos = bootEpoch > 1 ? schedule.startNanos() + AFTER_RESTART_NANOS : null;
     }
 
     /// Any leader takes the requests from group 0.

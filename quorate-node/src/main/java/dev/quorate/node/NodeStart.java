@@ -66,8 +66,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The steps from a directory to the subsystems of a running node.
 final class NodeStart {
-    /// Long enough to catch up, and to apply some commands with the new program.
-    private static final Duration CHECK_AFTER_RESTART = Duration.ofSeconds(15);
 
     private final QuorateConfig config;
     private final NodeDirectory directory;
@@ -182,8 +180,8 @@ final class NodeStart {
             return;
         }
         machines.saveAtStop();
-        if (begun.catalog().bootEpoch() > 1 && config.checkInterval().isPositive()) {
-            core.compareStatesAfter(CHECK_AFTER_RESTART);
+        if (config.checkInterval().isPositive()) {
+            core.compareStatesAfterRestart(begun.catalog().bootEpoch());
         }
     }
 

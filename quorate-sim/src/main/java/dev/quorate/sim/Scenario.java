@@ -234,6 +234,14 @@ public enum Scenario {
             return ServiceRun.ofGrowth(label(), draw);
         }
     },
+    /// Services are deployed with changed commands. That is harmless after a clean stop of all
+    /// nodes, and otherwise reported soon.
+    SERVICE_DEPLOYMENTS {
+        @Override
+        Simulation play(Draw draw) {
+            return ServiceRun.ofDeployments(label(), draw);
+        }
+    },
     /// Long transactions and slow snapshots never make a modest client fail.
     GREEDY_TRANSACTIONS {
         @Override

@@ -2,6 +2,7 @@ package dev.quorate.sim;
 
 import dev.quorate.service.Services;
 import dev.quorate.sim.workload.BankModel;
+import dev.quorate.sim.workload.ChangedService;
 import dev.quorate.sim.workload.FailingServices;
 import dev.quorate.sim.workload.GreedyTransactions;
 import dev.quorate.sim.workload.GrowingService;
@@ -21,12 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /// One run of services and their clients, under faults and moves.
 record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAudit audit) {
     /// The scenario with the simulator's own bank.
     static Simulation ofBank(String label, Scenario.Draw draw) {
-        ServiceAudit audit = new ServiceAudit(BankModel.SERVICES, /* comparesEveryEntry= */ false);
+        ServiceAudit audit = auditOf(BankModel.SERVICES);
         ServiceRun run = new ServiceRun(label, draw, BankModel.SERVICES, audit);
         SimCluster cluster = new SimCluster(label, draw);
         try {
@@ -44,12 +46,7 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
     /// The bank beside services with bugs, whose timers must not keep the logs growing.
     static Simulation ofFailures(String label, Scenario.Draw draw) {
         Services services = FailingServices.SERVICES;
-        ServiceRun run =
-                new ServiceRun(
-                        label,
-                        draw,
-                        services,
-                        new ServiceAudit(services, /* comparesEveryEntry= */ false));
+        ServiceRun run = new ServiceRun(label, draw, services, auditOf(services));
         SimCluster cluster = new SimCluster(label, draw);
         try {
             Simulation simulation =
@@ -91,7 +88,8 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
         return scripted(
                 label,
                 draw,
-                BankModel.SERVICES,
+                auditOf(BankModel.SERVICES),
+                _ -> {},
                 (cluster, nodes) -> new GreedyTransactions(cluster, nodes).play());
     }
 
@@ -100,17 +98,38 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
         return scripted(
                 label,
                 draw,
-                GrowingService.SERVICES,
+                auditOf(GrowingService.SERVICES),
+                _ -> {},
                 (cluster, nodes) -> new GrowingService(cluster, nodes).play());
+    }
+
+    /// Deployments of a service whose commands change.
+    static Simulation ofDeployments(String label, Scenario.Draw draw) {
+        ServiceAudit audit = auditOf(ChangedService.withFee(0));
+        audit.leaveSavingToNodes();
+        return scripted(
+                label,
+                draw,
+                audit,
+                world -> {
+                    world.savesStates = true;
+                    world.checkInterval = Duration.ofDays(1);
+                },
+                (cluster, nodes) -> new ChangedService(cluster, nodes, audit).play());
+    }
+
+    private static ServiceAudit auditOf(Services services) {
+        return new ServiceAudit(services, /* comparesEveryEntry= */ false);
     }
 
     /// Plays a script at the newest cluster version, without random faults.
     private static Simulation scripted(
             String label,
             Scenario.Draw draw,
-            Services services,
+            ServiceAudit audit,
+            Consumer<World> setUp,
             BiConsumer<SimCluster, ServiceNodes> script) {
-        ServiceAudit audit = new ServiceAudit(services, /* comparesEveryEntry= */ false);
+        Services services = audit.services();
         SimConfig config =
                 draw.shape(SimConfig.ordinary(3, 1 + draw.random.nextInt(4)), Faults.NONE, 1)
                         .config();
@@ -126,6 +145,7 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
         ServiceNodes application = new ServiceNodes(cluster, world, services, audit.rollout());
         world.application = application;
         world.firstBuild = ClusterVersion.LATEST;
+        setUp.accept(world);
         cluster.create(
                 world,
                 (_, nodes, inspector, requests) ->

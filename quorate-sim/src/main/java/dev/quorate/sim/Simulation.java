@@ -309,6 +309,12 @@ public final class Simulation {
         return this;
     }
 
+    /// Stops a process cleanly.
+    public Simulation stop(NodeId id) {
+        node(id).stop();
+        return this;
+    }
+
     /// Crashes a process at one of its next steps, then restarts it.
     ///
     /// @return counts the steps

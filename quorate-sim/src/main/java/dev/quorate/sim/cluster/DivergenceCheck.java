@@ -63,6 +63,9 @@ public final class DivergenceCheck {
     }
 
     void reported(GroupId group, List<Mismatch> found) {
+        if (world.programsDiffer) {
+            return;
+        }
         for (Mismatch one : found) {
             if (!isChanged(group)
                     || one.aspect() != Aspect.DATA

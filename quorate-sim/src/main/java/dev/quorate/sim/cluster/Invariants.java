@@ -476,7 +476,7 @@ public final class Invariants {
     /// Records the hash of a state at a snapshot or after a restore. All states of a group at the
     /// same index must be equal.
     void state(GroupId id, long index, long hash) {
-        if (world.isRecovered) {
+        if (world.isRecovered || world.programsDiffer) {
             return;
         }
         Long before = groupOf(id).frozen.putIfAbsent(index, hash);

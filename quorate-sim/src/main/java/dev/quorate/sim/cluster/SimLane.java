@@ -103,6 +103,13 @@ final class SimLane<T> {
                 });
     }
 
+    void close() {
+        underWay.addAll(queue);
+        queue.clear();
+        processAll(underWay);
+        worker.close(node.now());
+    }
+
     /// The process dies: a part of the batch under way may have been done.
     ///
     /// @return whether there was any

@@ -74,12 +74,15 @@ public final class SimLanes {
                 new MachineWorkers(
                         factory,
                         snapshots,
-                        StateStore.NONE,
+                        node.world().savesStates ? storage.states : StateStore.NONE,
                         new CheckResources(CHECK_BYTES_PER_SECOND, storage.replaced),
                         this::post,
                         log,
                         flushNanos,
                         node.now().nanos() + node.random().nextLong(flushNanos));
+        if (node.world().savesStates) {
+            workers.saveAtStop();
+        }
         SimApplication application = node.world().application;
         if (application != null) {
             workers.lendViewsTo(ticket -> application.borrower(node.id(), ticket));
@@ -136,7 +139,25 @@ public final class SimLanes {
                                         workers.create(group),
                                         () -> applyNanos(group),
                                         () -> false))
-                .submit(effect);
+                .submit(effect instanceof NodeEffect.CopyShard copy ? fitting(copy) : effect);
+    }
+
+    /// The simulated journal takes smaller entries than a real one, so moves need smaller pieces. A
+    /// piece may have six times the requested size.
+    private NodeEffect.CopyShard fitting(NodeEffect.CopyShard copy) {
+        return new NodeEffect.CopyShard(
+                copy.group(),
+                copy.vshard(),
+                copy.attempt(),
+                copy.number(),
+                Math.min(copy.bytesMax(), storage.entryBytesMax() / 8),
+                copy.maySplit(),
+                copy.move());
+    }
+
+    /// Lets the state machines finish their work, and closes them as a clean stop does.
+    void close() {
+        machines.values().forEach(SimLane::close);
     }
 
     void submit(ForMetadata effect) {

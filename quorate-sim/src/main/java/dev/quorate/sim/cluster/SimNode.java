@@ -190,6 +190,12 @@ public final class SimNode implements SimNetwork.Endpoint {
         network.refresh();
     }
 
+    /// Stops the process cleanly.
+    public void stop() {
+        lanes().close();
+        crash("after a clean stop");
+    }
+
     /// Loses the disk, including the founding ticket.
     public void wipe() {
         crash("before a wipe");

@@ -59,6 +59,7 @@ public final class SimStorage {
     public final TreeMap<GroupId, StoredMachine> machines = new TreeMap<>();
     public final SimSnapshots snapshots = new SimSnapshots();
     public final SimReplacedStates replaced = new SimReplacedStates();
+    final SimSavedStates states = new SimSavedStates();
     boolean founded;
 
     /// The installed build, named by the newest cluster version that it supports.
@@ -181,7 +182,7 @@ public final class SimStorage {
     }
 
     /// Small, so that segments can be small, but with room for the founding of a large cluster.
-    private int entryBytesMax() {
+    int entryBytesMax() {
         int ofSegment = world.config.shell().segmentBytes() - 2 * ENTRY_BYTES_MAX;
         return Math.max(Math.max(ENTRY_BYTES_MAX, ofSegment), ticket.batchBytes() + 1024);
     }
@@ -227,6 +228,9 @@ public final class SimStorage {
                         config, random, now, opened.found(), opened.ended(), opened.lost(), kept);
         // runs of applications are shorter
         core.compareStatesEvery(world.checkInterval.dividedBy(world.application == null ? 1 : 3));
+        if (world.savesStates) {
+            core.compareStatesAfterRestart(bootEpoch);
+        }
         if (config.self().value() % 2 == 0) {
             // so that the few clients of a run are a load
             core.limitBatches(new BatchLimits(BatchLimits.DEFAULT.waitNanos(), 3));

@@ -283,6 +283,11 @@ public final class ServiceNodes implements SimApplication {
         return services.versionOf(command);
     }
 
+    /// From now on, replicas may differ.
+    void letProgramsDiffer() {
+        world.programsDiffer = true;
+    }
+
     /// Starts a blocking operation on a node that is up.
     void spawn(NodeId id, BiConsumer<SteppedNode, TransactionClient> operation) {
         Running process = Objects.requireNonNull(processes.get(id));

@@ -282,10 +282,12 @@ public final class ApplicationMachine
         }
         byte[] content = all.toByteArray();
         live.restore(index, new ByteArrayInputStream(content)::read);
-        saved = content;
         locks = new LockedSlots(live.remembered());
-        savedIndex = index;
         appliedIndex = index;
+        if (audit.machinesAreDurable()) {
+            saved = content;
+            savedIndex = index;
+        }
     }
 
     @Override
@@ -300,7 +302,7 @@ public final class ApplicationMachine
 
     @Override
     public void flush() {
-        if (hasToLose()) {
+        if (hasToLose() && audit.machinesAreDurable()) {
             saved = snapshot();
             audit.saved(group, this, saved);
             savedIndex = appliedIndex;

@@ -64,6 +64,8 @@ public final class ServiceAudit {
     private final Map<Place, Map<String, Bytes>> states = new HashMap<>();
     private final Map<Key, TreeSet<Long>> changes = new HashMap<>();
     private final Set<String> dropping = new HashSet<>();
+    private final Map<NodeId, Services> installed = new HashMap<>();
+    private boolean machinesAreDurable = true;
     private String finding = "";
 
     /// @param comparesEveryEntry slow: for a run that is known to fail
@@ -83,13 +85,29 @@ public final class ServiceAudit {
         return rollout;
     }
 
-    Services services() {
+    /// The services of the newest program.
+    public Services services() {
         return services;
     }
 
     /// What a node hosts now.
     public Services programOf(NodeId node) {
-        return rollout == null ? services : rollout.programOf(node);
+        return rollout == null ? installed.getOrDefault(node, services) : rollout.programOf(node);
+    }
+
+    /// Sets what a node hosts from its next start on, without a rollout.
+    public void install(NodeId node, Services program) {
+        installed.put(node, program);
+    }
+
+    /// Makes the machines keep nothing at a flush, like those of real nodes; see
+    /// [World#savesStates].
+    public void leaveSavingToNodes() {
+        machinesAreDurable = false;
+    }
+
+    boolean machinesAreDurable() {
+        return machinesAreDurable;
     }
 
     /// Opens a machine of a program.

@@ -47,6 +47,13 @@ public final class World {
     /// Whether logs were rewritten by a recovery, so that their recorded history no longer holds.
     public boolean isRecovered;
 
+    /// Whether the state machines keep nothing durable themselves, so that the nodes save their
+    /// states. Such a run must not wipe or roll back disks.
+    public boolean savesStates;
+
+    /// Whether the nodes apply commands differently, so that replicas may differ.
+    public boolean programsDiffer;
+
     /// Placement settings of nodes, from their next start on.
     public PlacementConfig placement = PlacementConfig.DEFAULT;
 

@@ -305,6 +305,23 @@ class EffectsTest {
         }
     }
 
+    @Test
+    void aStoredNumberIsNotRounded() {
+        for (String amount : List.of("0.50", "1E+300", "0.123456789012")) {
+            run(
+                    Entity.of("note", BigDecimal.ZERO)
+                            .onWrite(
+                                    Store.class,
+                                    (note, store) ->
+                                            note.set(new BigDecimal(store.text())).signum() > 0));
+            ask(new Store(amount));
+            run(
+                    Entity.of("note", 0f)
+                            .onWrite(Add.class, (note, _) -> note.set(note.get() * 8).longValue()));
+            assertThat(ask(new Add(1))).contains(amount.equals("0.50") ? "4" : "does not fit");
+        }
+    }
+
     private void run(Entity<?> program) {
         leader.close();
         leader = open(program);

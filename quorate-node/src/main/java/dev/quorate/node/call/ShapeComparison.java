@@ -141,6 +141,14 @@ final class ShapeComparison {
                     String ownName = nameIn(own, name);
                     Shape next = own.parts().get(ownName);
                     matched.add(ownName);
+                    if (!ownName.equals(name)
+                            && part.role() != Shape.Role.MESSAGE
+                            && situation.isShared()) {
+                        differ(
+                                join(path, name),
+                                "is renamed, and other nodes do not know its new name",
+                                "keep its stored name with @JsonProperty(\"%s\")".formatted(name));
+                    }
                     Shape kept =
                             next == null
                                     ? missing(join(path, name), part)

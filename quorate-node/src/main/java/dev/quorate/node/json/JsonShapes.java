@@ -3,6 +3,7 @@ package dev.quorate.node.json;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.BeanDescription;
@@ -178,7 +179,7 @@ public final class JsonShapes {
         boolean isArray = format != null && format.shape() == JsonFormat.Shape.ARRAY;
         for (BeanPropertyDefinition property : bean.findProperties()) {
             AnnotatedMember accessor = property.getAccessor();
-            if (accessor != null && property.couldDeserialize()) {
+            if (accessor != null && property.couldDeserialize() && !isOneWay(accessor)) {
                 parts.put(
                         property.getName(),
                         field(property, accessor, isArray ? " at position " + parts.size() : ""));
@@ -190,6 +191,14 @@ public final class JsonShapes {
                     name, Shape.of(Shape.UNKNOWN).as(Shape.Role.FIELD).with(Shape.Status.RETIRED));
         }
         return Shape.of(isArray ? "an object written as an array" : "an object", parts);
+    }
+
+    /// Such a field does not come back from storage.
+    private static boolean isOneWay(Annotated field) {
+        JsonProperty declared = field.getAnnotation(JsonProperty.class);
+        return declared != null
+                && (declared.access() == JsonProperty.Access.READ_ONLY
+                        || declared.access() == JsonProperty.Access.WRITE_ONLY);
     }
 
     private Shape field(

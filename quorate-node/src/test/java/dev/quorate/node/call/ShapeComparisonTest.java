@@ -2,6 +2,7 @@ package dev.quorate.node.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.quorate.entity.Entity;
@@ -20,6 +21,11 @@ class ShapeComparisonTest {
     record Renamed(int credit, String owner) {}
 
     record KeptName(@JsonProperty("balance") int credit, String owner) {}
+
+    record Aliased(@JsonAlias("balance") int credit, String owner) {}
+
+    record Unread(
+            @JsonProperty(access = JsonProperty.Access.READ_ONLY) int balance, String owner) {}
 
     record Wider(long balance, String owner) {}
 
@@ -74,6 +80,8 @@ class ShapeComparisonTest {
         assertThat(start(FIRST)).isEmpty();
         assertThat(start(account(new Renamed(0, null))))
                 .contains("value.balance is missing", "@JsonProperty(\"balance\")");
+        assertThat(start(account(new Aliased(0, null)))).contains("value.balance is renamed");
+        assertThat(start(account(new Unread(0, null)))).contains("value.balance is missing");
         assertThat(start(account(new KeptName(0, null)))).isEmpty();
     }
 

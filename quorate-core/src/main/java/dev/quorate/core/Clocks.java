@@ -177,6 +177,12 @@ final class Clocks {
         samples.values().removeIf(sample -> sample.heardNanos() - since < 0);
         int known = samples.size() + 1;
         if (2 * known <= peers.size() + 1) {
+            // a group may have its majority although most nodes are down; two clocks are rarely
+            // equally wrong
+            if (!estimate.known()
+                    && samples.values().stream().anyMatch(one -> !differs(one.offsetMicros()))) {
+                publish(RaftInput.Clock.RIGHT);
+            }
             return;
         }
         long[] offsets = sortedOffsets();

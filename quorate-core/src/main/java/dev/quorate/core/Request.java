@@ -378,12 +378,26 @@ final class Request {
     ///
     /// @param here this node's replica of the group; null if there is none
     String whyParked(@Nullable NodeId leader, @Nullable GroupReplica here) {
+        if (here != null && here.raft().isLeader() && awaitsClock(here)) {
+            return "the leader of "
+                    + group()
+                    + " has not compared its clock with another node's yet";
+        }
         if (leader != null && (here == null || !here.raft().isLeader())) {
             return leader + ", which leads " + group() + ", cannot be reached from here";
         }
         return (leader == null ? "no leader is known for " : "another leader is elected for ")
                 + group()
                 + (here == null || here.applyStopped() == null ? "" : "; " + here.whyStopped());
+    }
+
+    /// Whether the leader would date it before it was sent (rule R14). The only replica of a group
+    /// may have no node to compare its clock with.
+    boolean awaitsClock(GroupReplica leader) {
+        return kind().isWrite()
+                && !leader.raft().clockIsKnown()
+                && (origin() != null || clientId() > OwnAnswers.ID_MAX)
+                && leader.raft().configuration().voters().size() > 1;
     }
 
     /// Why its outcome is unknown at its deadline.

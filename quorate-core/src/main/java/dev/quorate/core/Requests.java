@@ -220,7 +220,7 @@ final class Requests {
                             group.id(), LogPosition.ZERO, 0, Outcome.Served.LOCAL, status));
         } else if (request.kind() == Kind.READ) {
             group.read(request);
-        } else if (!group.raft().takesProposals()) {
+        } else if (!group.raft().takesProposals() || request.awaitsClock(group)) {
             request.parked(turn.now().nanos());
         } else {
             String shortage =
@@ -508,6 +508,15 @@ final class Requests {
                     request.doubt(request.forwardedTo() + " does not lead " + group + " any more");
                 }
                 retry(request);
+            }
+        });
+    }
+
+    /// This node's clock was compared with others: the writes that have waited for that continue.
+    void clockKnown() {
+        table.forEach(request -> {
+            if (request.stage() == Stage.PARKED && request.kind().isWrite()) {
+                reroutes.add(request);
             }
         });
     }

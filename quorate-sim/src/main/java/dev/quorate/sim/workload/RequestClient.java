@@ -294,6 +294,9 @@ public final class RequestClient implements SimNode.Clients {
                 if (!attempt.isRead()) {
                     GroupId group = attempt.group;
                     world.requireLogTime(done.stampMicros());
+                    if (done.served() == Outcome.Served.WRITTEN && world.config.replicas() > 1) {
+                        world.requireDatedAfter(attempt.calledNanos, done.stampMicros());
+                    }
                     logTimeMicros = Math.max(logTimeMicros, done.stampMicros());
                     invariants.acknowledged(group, done.at());
                     staleness.acknowledged(group, done.at().index(), world.nowNanos());

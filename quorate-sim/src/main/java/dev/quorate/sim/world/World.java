@@ -229,6 +229,17 @@ public final class World {
         }
     }
 
+    /// Rule R14: while all clocks are right, no write is dated before it was sent.
+    public void requireDatedAfter(long sentNanos, long stampMicros) {
+        long earlyMicros = SimClock.trueMicros(sentNanos) - stampMicros;
+        if (isLogTimeSound()
+                && !clocksJumped()
+                && earlyMicros
+                        > SimClock.SKEW_MICROS_MAX + RaftConfig.Timing.CLOCK_SKEW_MICROS_MAX) {
+            throw unsafe("a write is dated %.3f s before it was sent".formatted(earlyMicros / 1e6));
+        }
+    }
+
     /// Whether few enough clocks are wrong for log time to follow the correct time.
     public boolean isLogTimeSound() {
         return config.nodes() >= 3 && !clocksAreWild && nodesWithClockJump.size() <= 1;

@@ -43,7 +43,7 @@ groups:
         for: 1m
         annotations: {summary: "A disk is full, and writes may be refused: run quorate health"}
       - alert: QuorateBackups
-        expr: max by (job, kind, severity) (quorate_problems{kind=~"archive-stopped|archive-lags|archive-hole|backup-overdue|backup-failed|backup-unverified"}) > 0
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"archive-stopped|archive-lags|archive-hole|backup-overdue|backup-failed|backup-unverified|backups-at-risk"}) > 0
         for: 5m
         annotations: {summary: "Backups or the archive do not work: run quorate health"}
       - alert: QuorateQuotaLow

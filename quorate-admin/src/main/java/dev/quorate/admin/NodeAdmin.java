@@ -42,6 +42,7 @@ import dev.quorate.admin.metrics.ResourceUsage;
 import dev.quorate.changes.ChangeFeed;
 import dev.quorate.changes.FeedFilter;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.backup.ReplicaQueries;
 import dev.quorate.node.changes.ArchiveFeed;
 import dev.quorate.node.config.SettingKey;
 import dev.quorate.node.coordination.SharedSettings;
@@ -172,7 +173,9 @@ public final class NodeAdmin implements AutoCloseable {
                 peers,
                 history,
                 events,
-                new ArchiveFeed(node.metadata()::view, node.scheduler()));
+                new ArchiveFeed(
+                        node.metadata()::view,
+                        new ReplicaQueries(node::group, node.scheduler(), node.view().self())));
     }
 
     /// The changes of the cluster's keys or entities. The cluster must archive them, in a location

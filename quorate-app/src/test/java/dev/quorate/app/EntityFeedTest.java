@@ -11,7 +11,7 @@ import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.AdminRequests.BackupTarget;
 import dev.quorate.admin.http.AdminToken;
 import dev.quorate.changes.ChangeFeed;
-import dev.quorate.changes.FeedBytes;
+import dev.quorate.changes.ChangesGoneException;
 import dev.quorate.changes.FeedChange;
 import dev.quorate.changes.FeedFilter;
 import dev.quorate.changes.FeedPage;
@@ -21,12 +21,14 @@ import dev.quorate.entity.Entity;
 import dev.quorate.entity.Sorted;
 import dev.quorate.message.Write;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.call.ProgramShapes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -37,14 +39,17 @@ import org.junit.jupiter.api.io.TempDir;
 /// An application follows its entities on its own node.
 @Tag("full")
 class EntityFeedTest {
-    private static final Sorted<String, Long> ITEMS = Sorted.of("items", String.class, Long.class);
+    private static final Sorted<Item, Long> ITEMS = Sorted.of("items", Item.class, Long.class);
     private static final Entity<Long> CART =
             Entity.of("cart", 0L)
                     .with(ITEMS)
                     .onWrite(
                             Put.class,
                             (cart, put) -> {
-                                cart.put(ITEMS, put.item(), put.count());
+                                cart.put(
+                                        ITEMS,
+                                        new Item(put.item(), LocalDate.EPOCH, 7),
+                                        put.count());
                                 return cart.set(7L);
                             })
                     .onWrite(
@@ -56,15 +61,17 @@ class EntityFeedTest {
     private static final Entity<Long> OTHER =
             Entity.of("other", 0L).onWrite(Drop.class, (other, _) -> other.set(1L));
 
+    record Item(String name, LocalDate day, int size) {}
+
     record Put(String item, long count) implements Write<Long> {}
 
     record Drop() implements Write<Long> {}
 
     private static String text(FeedTransaction transaction, FeedChange change) {
-        List<List<FeedBytes>> values =
+        List<String> values =
                 change.parts().stream()
                         .flatMap(part -> part.elements().stream())
-                        .map(FeedChange.Element::values)
+                        .map(element -> element.key() + "=" + element.values())
                         .toList();
         return "%s %s %s %s %s"
                 .formatted(
@@ -90,6 +97,8 @@ class EntityFeedTest {
             assertThatThrownBy(() -> feed.read(ChangeFeed.NOW, Duration.ZERO))
                     .hasMessageContaining("--continuous");
             node.entity(CART, "ada").ask(new Put("tea", 1));
+            await().atMost(Clusters.READY)
+                    .until(() -> ProgramShapes.isStored(node.metadata().view(), "cart"));
             client.call(
                     new AdminEndpoint(admin.url(), AdminToken.read(home)),
                     AdminApi.ARCHIVE_START,
@@ -118,11 +127,21 @@ class EntityFeedTest {
                         position.set(page.position());
                         return found.toString().contains("none");
                     });
+            String key = "{\"name\":\"tea\",\"day\":\"1970-01-01\",\"size\":7}";
             assertThat(found)
                     .containsExactly(
-                            "true ada entity 7 [[1]]",
-                            "false ada entity 7 [[2]]",
+                            "true ada entity 7 [" + key + "=[1]]",
+                            "false ada entity 7 [" + key + "=[2]]",
                             "false ada none null []");
+            String foreign = position.get().replaceFirst("\\..*", ".0123456789abcdef");
+            assertThatThrownBy(() -> feed.read(foreign, Duration.ZERO))
+                    .isInstanceOf(ChangesGoneException.class)
+                    .hasMessageContaining("another cluster");
+            assertThat(
+                            feed.read(position.get().replaceFirst("\\..*", ""), Duration.ZERO)
+                                    .position())
+                    .as("a position of 0.2.0")
+                    .contains(".");
         }
     }
 }

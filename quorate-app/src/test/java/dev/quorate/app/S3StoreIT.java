@@ -61,13 +61,14 @@ class S3StoreIT {
                     .extracting(ObjectStore.Listed::name)
                     .containsExactly("large", "many");
 
-            for (String key : List.of("own/killed", "other/running")) {
+            for (String key : List.of("own/killed", "own/foreign", "other/running")) {
                 client.createMultipartUpload(begin -> begin.bucket(LocalS3.BUCKET).key(key));
             }
-            LocalS3.open("own").abortWrites(1_000 * (System.currentTimeMillis() + 60_000));
+            LocalS3.open("own")
+                    .abortWrites(1_000 * (System.currentTimeMillis() + 60_000), "killed"::equals);
             assertThat(client.listMultipartUploads(list -> list.bucket(LocalS3.BUCKET)).uploads())
                     .extracting(upload -> upload.key())
-                    .containsExactly("other/running");
+                    .containsExactlyInAnyOrder("own/foreign", "other/running");
         }
     }
 

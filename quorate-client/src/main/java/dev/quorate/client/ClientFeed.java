@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The change feed through `Q.FEED`.
 record ClientFeed(ClientCalls calls, FeedFilter filter) implements ChangeFeed {
@@ -61,7 +62,7 @@ record ClientFeed(ClientCalls calls, FeedFilter filter) implements ChangeFeed {
             words.addAll(List.of(filter.scope().name(), filter.name().toString()));
         }
         try {
-            RespValue page = calls.call(new ClientCommand(ClientCommand.Kind.PLAIN, null, words));
+            RespValue page = call(words);
             return new FeedPage(
                     all(page.at(2), ClientFeed::transaction),
                     page.at(0).text(),
@@ -73,6 +74,28 @@ record ClientFeed(ClientCalls calls, FeedFilter filter) implements ChangeFeed {
             }
             throw refused;
         }
+    }
+
+    private RespValue call(List<String> words) {
+        try {
+            return calls.call(
+                    new ClientCommand(
+                            ClientCommand.Kind.PLAIN,
+                            null,
+                            Stream.concat(words.stream(), Stream.of("JSONKEYS")).toList()));
+        } catch (CallRejectedException refused) {
+            // a node of 0.2.0 does not know the option
+            if (!refused.code().equals("INVALID")) {
+                throw refused;
+            }
+            return calls.call(new ClientCommand(ClientCommand.Kind.PLAIN, null, words));
+        }
+    }
+
+    private static FeedChange.Element element(RespValue one) {
+        FeedChange.Element element =
+                new FeedChange.Element(one.at(0).bytes(), all(one.at(1), RespValue::bytes));
+        return one.items().size() > 2 ? element.withKey(one.at(2).text()) : element;
     }
 
     private static FeedTransaction transaction(RespValue one) {
@@ -99,12 +122,7 @@ record ClientFeed(ClientCalls calls, FeedFilter filter) implements ChangeFeed {
                 one.at(0).text(),
                 one.at(1).text(),
                 one.at(2).number(),
-                all(
-                        one.at(3),
-                        element ->
-                                new FeedChange.Element(
-                                        element.at(0).bytes(),
-                                        all(element.at(1), RespValue::bytes))));
+                all(one.at(3), ClientFeed::element));
     }
 
     private static <T> List<T> all(RespValue items, Function<RespValue, T> decode) {

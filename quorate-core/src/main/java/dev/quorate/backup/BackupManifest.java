@@ -9,6 +9,8 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// What a backup holds beside the rows of its vShards.
@@ -16,11 +18,22 @@ import org.jspecify.annotations.Nullable;
 /// @param formats see [dev.quorate.api.ShardedStateMachine#backupFormats]
 /// @param owners the group of each vShard
 /// @param undivided the groups with undivided data, which is among the rows of their lowest vShard
+/// @param shapes of the types of entities, as group 0 stores them
 public record BackupManifest(
         List<String> formats,
         List<GroupId> owners,
         List<GroupId> undivided,
-        SavedMetadata metadata) {
+        SavedMetadata metadata,
+        SortedMap<String, Bytes> shapes) {
+    /// A manifest without shapes.
+    public BackupManifest(
+            List<String> formats,
+            List<GroupId> owners,
+            List<GroupId> undivided,
+            SavedMetadata metadata) {
+        this(formats, owners, undivided, metadata, new TreeMap<>());
+    }
+
     /// Begins the formats of machines that store tables.
     public static final String TABLES = "tables with ";
 
@@ -96,7 +109,7 @@ public record BackupManifest(
 
     /// See [SavedMetadata#skippingNumbers].
     public BackupManifest skippingNumbers() {
-        return new BackupManifest(formats, owners, undivided, metadata.skippingNumbers());
+        return new BackupManifest(formats, owners, undivided, metadata.skippingNumbers(), shapes);
     }
 
     /// Encodes the manifest, as described in `docs/formats/backup.md`.
@@ -107,6 +120,10 @@ public record BackupManifest(
             groups.forEach(group -> out.i64(group.value()));
         }
         metadata.write(out);
+        if (!shapes.isEmpty()) {
+            out.i32(shapes.size());
+            shapes.forEach((type, shape) -> out.text(type).bytes(shape));
+        }
         return out.finish();
     }
 
@@ -117,7 +134,16 @@ public record BackupManifest(
                 in.list().stream().map(Bytes::toUtf8).toList(),
                 groups(in),
                 groups(in),
-                SavedMetadata.read(in));
+                SavedMetadata.read(in),
+                shapes(in));
+    }
+
+    private static SortedMap<String, Bytes> shapes(BytesReader in) {
+        SortedMap<String, Bytes> shapes = new TreeMap<>();
+        for (int left = in.hasMore() ? in.count(2 * Integer.BYTES) : 0; left > 0; left--) {
+            shapes.put(in.text(), in.bytes());
+        }
+        return shapes;
     }
 
     private static List<GroupId> groups(BytesReader in) {

@@ -1,7 +1,9 @@
 package dev.quorate.metadata;
 
 import dev.quorate.types.GroupId;
+import dev.quorate.types.PrintableText;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,7 +32,46 @@ public final class ArchiveSettings {
     /// The last backup that was read back without damage, and the last attempt at that.
     public static final String VERIFICATION = "cluster.backup.verification";
 
+    /// The ranges of time that can be restored, in lines.
+    public static final String RESTORABLE = "cluster.archive.restorable";
+
+    /// What endangers the archive although it advances; empty for nothing.
+    public static final String RISK = "cluster.archive.risk";
+
+    /// How many backups remain beside the archive; empty for all.
+    public static final String KEEP = "cluster.archive.keep";
+
+    /// Why old backups were not deleted; empty if they were.
+    public static final String RETENTION = "cluster.backup.retention";
+
+    /// The ids of the last backups that were found damaged, in lines.
+    public static final String DAMAGED = "cluster.backup.damaged";
+
+    private static final int DAMAGED_MAX = 32;
+    private static final int SENTENCE_LENGTH_MAX = 1_000;
+
     private ArchiveSettings() {}
+
+    /// See [#DAMAGED].
+    public static List<String> damaged(Map<String, String> settings) {
+        return settings.getOrDefault(DAMAGED, "").lines().toList();
+    }
+
+    /// The value of [#DAMAGED] with another backup.
+    public static String withDamaged(Map<String, String> settings, String id) {
+        List<String> ids =
+                Stream.concat(Stream.of(sentence(id)), damaged(settings).stream())
+                        .distinct()
+                        .limit(DAMAGED_MAX)
+                        .toList();
+        return String.join("\n", ids);
+    }
+
+    /// A text as one line that fits into a setting.
+    public static String sentence(String text) {
+        String line = PrintableText.line(text);
+        return line.substring(0, Math.min(line.length(), SENTENCE_LENGTH_MAX));
+    }
 
     /// Whether the cluster archives its changes.
     public static boolean isOn(MetadataView view) {

@@ -19,7 +19,6 @@ public record BackupVerification(
     public static final BackupVerification NONE =
             new BackupVerification(0, "", 0, State.INTACT, "");
 
-    private static final int PROBLEM_LENGTH_MAX = 1_000;
     private static final Pattern TEXT =
             Pattern.compile(
                     "(\\d{1,18})\n(.*)\n(\\d{1,18})\n(RUNNING|INTACT|UNREADABLE|DAMAGED)\n(.*)");
@@ -53,13 +52,13 @@ public record BackupVerification(
 
     /// The value of the setting.
     public String setting() {
-        String line = PrintableText.line(problem);
+
         return String.join(
                 "\n",
                 Long.toString(goodMicros),
                 PrintableText.line(backup),
                 Long.toString(triedMicros),
                 state.name(),
-                line.substring(0, Math.min(line.length(), PROBLEM_LENGTH_MAX)));
+                ArchiveSettings.sentence(problem));
     }
 }

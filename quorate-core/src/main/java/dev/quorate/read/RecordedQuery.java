@@ -15,19 +15,36 @@ import dev.quorate.types.NodeId;
 /// @param bytesMax approximate size of the reply
 /// @param acceptsPart whether the page's closed time is about its own rows, so that a reader with a
 ///   backlog can stop after any page. Needs cluster version 5
+/// @param to position before which the page ends at the latest; other than [#ALL] it needs cluster
+///   version 6
 public record RecordedQuery(
         NodeId replica,
         long afterMicros,
         long recording,
         long from,
         int bytesMax,
-        boolean acceptsPart)
+        boolean acceptsPart,
+        long to)
         implements GroupQuery {
+    /// No end.
+    public static final long ALL = Long.MAX_VALUE;
+
+    private static final long HEARTBEAT = -1;
+
+    /// The query whose reply is an `ArchiveHeartbeat` instead. Needs cluster version 6.
+    public static RecordedQuery ofHeartbeat(NodeId replica) {
+        return new RecordedQuery(replica, 0, 0, 0, 0, /* acceptsPart= */ true, HEARTBEAT);
+    }
+
+    /// See [#ofHeartbeat].
+    public boolean isOfHeartbeat() {
+        return to == HEARTBEAT;
+    }
 
     /// A query of a reader that reads all pages.
     public RecordedQuery(
             NodeId replica, long afterMicros, long recording, long from, int bytesMax) {
-        this(replica, afterMicros, recording, from, bytesMax, /* acceptsPart= */ false);
+        this(replica, afterMicros, recording, from, bytesMax, /* acceptsPart= */ false, ALL);
     }
 
     /// Recorded changes.
@@ -81,6 +98,9 @@ public record RecordedQuery(
 
     BytesWriter writeTo(BytesWriter out) {
         out.i64(replica.value()).i64(afterMicros).i64(recording).i64(from).i32(bytesMax);
+        if (to != ALL) {
+            return out.u8(acceptsPart ? 1 : 0).i64(to);
+        }
         return acceptsPart ? out.u8(1) : out;
     }
 
@@ -91,6 +111,7 @@ public record RecordedQuery(
                 in.i64(),
                 in.i64(),
                 in.i32(),
-                in.hasMore() && in.below(2) == 1);
+                in.hasMore() && in.below(2) == 1,
+                in.hasMore() ? in.i64() : ALL);
     }
 }

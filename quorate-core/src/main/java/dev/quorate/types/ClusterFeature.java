@@ -145,7 +145,10 @@ public enum ClusterFeature {
     /// Handlers of entities that run only on the leader, timers that are retried, and stored shapes
     /// of programs. Before, every replica runs the handlers, which must be deterministic and never
     /// change.
-    ENTITY_EFFECTS(ClusterVersion.V6);
+    ENTITY_EFFECTS(ClusterVersion.V6),
+    /// Segments and backups that name their history, are compressed, and divide large transactions;
+    /// an archive that rests while nothing changes. The upgrade makes no hole.
+    ARCHIVE_HISTORIES(ClusterVersion.V6);
 
     private final int since;
 

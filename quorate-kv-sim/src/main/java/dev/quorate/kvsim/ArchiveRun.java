@@ -1,15 +1,16 @@
 package dev.quorate.kvsim;
 
-import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.BackupVerification;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.archive.ArchiveDrain;
 import dev.quorate.node.archive.ArchivePlan;
 import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.archive.BackupSchedule;
 import dev.quorate.node.archive.SegmentFolder;
 import dev.quorate.node.archive.StoredBackup;
+import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ReplicaFollower;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.node.objects.ObjectStore;
@@ -17,15 +18,18 @@ import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,25 +37,16 @@ import java.util.function.Supplier;
 
 /// One run of an [ArchiveScenario].
 final class ArchiveRun {
-    static final ArchiveTiming TIMING =
-            new ArchiveTiming(
-                    Duration.ofMillis(60),
-                    Duration.ofMillis(150),
-                    Duration.ofMillis(300),
-                    Duration.ofSeconds(3),
-                    Duration.ofMillis(500),
-                    Duration.ofMillis(1_500),
-                    Duration.ofMillis(300));
-
-    private static final TargetAddress TARGET = new TargetAddress("s3://simulated", "");
+    static final TargetAddress TARGET = new TargetAddress("s3://simulated", "");
 
     /// The same bucket, under a name that shows who has asked for a backup.
     private static final TargetAddress SCHEDULED = new TargetAddress("s3://scheduled", "");
 
     /// Within this time after the last fault, every acknowledged write must be restorable.
-    private static final Duration BOUND = Duration.ofSeconds(15);
+    static final Duration BOUND = Duration.ofSeconds(15);
 
     final SimBank bank;
+    final ArchiveTiming timing;
     final SimBucket bucket;
     final Keyring keys;
     final ReplicaFollower.Bounds bounds;
@@ -66,16 +61,32 @@ final class ArchiveRun {
     private final SimCluster cluster;
     private final Prng random;
     private final boolean mayHaveGaps;
+    private final boolean hasLocationFaults;
+    private final LocationFaults faults;
     private final Map<NodeId, SimArchiveHost> hosts = new TreeMap<>();
     private final RestorableMoments moments;
     private final SimFeedReader reader;
     private final Set<String> damaged = new TreeSet<>();
     private int backups;
     private int scheduledBackups;
+    private boolean isEnding;
 
-    ArchiveRun(SimBank bank, boolean mayHaveGaps) {
+    ArchiveRun(SimBank bank, ArchiveScenario scenario) {
         this.bank = bank;
-        this.mayHaveGaps = mayHaveGaps;
+        boolean lacksRoom = scenario == ArchiveScenario.ARCHIVE_GAPS;
+        hasLocationFaults = scenario == ArchiveScenario.ARCHIVE_HISTORIES;
+        mayHaveGaps = lacksRoom || hasLocationFaults;
+        timing =
+                new ArchiveTiming(
+                        Duration.ofMillis(60),
+                        Duration.ofMillis(150),
+                        Duration.ofMillis(300),
+                        Duration.ofSeconds(3),
+                        Duration.ofMillis(500),
+                        Duration.ofMillis(1_500),
+                        Duration.ofMillis(300),
+                        // the markers of the rounds between two segments need room too
+                        Duration.ofMillis(lacksRoom ? 200 : 1_500));
         cluster = bank.cluster;
         random = bank.random;
         bucket = new SimBucket(cluster);
@@ -87,24 +98,49 @@ final class ArchiveRun {
                 new ReplicaFollower.Bounds(
                         1 << 20,
                         mayHaveGaps ? Duration.ofMillis(150) : BOUND,
-                        mayHaveGaps ? random.pick(List.of(300L, 1_500L)) : Long.MAX_VALUE,
+                        lacksRoom ? random.pick(List.of(1_000L, 2_500L)) : Long.MAX_VALUE,
                         random.pick(List.of(600L, 1L << 20)));
         hasEqualRanks = random.chance(0.3);
         keep = random.pick(List.of(0, 1, 2));
         moments = new RestorableMoments(bank, bucket.direct(), keys, damaged);
         reader = new SimFeedReader(bank, node -> Objects.requireNonNull(hosts.get(node)).feed);
         bank.whenStarted = process -> hosts.put(process.id, new SimArchiveHost(this, process));
+        faults = new LocationFaults(this);
+        bucket.refusesDeletes = keep == 0 && random.chance(0.3);
         bucket.afterDelete =
                 path -> {
+                    faults.deleted(path);
                     if (backups > 0 && !path.startsWith(SegmentFolder.NAME)) {
                         moments.requireBackup(path);
                     }
                 };
     }
 
+    Optional<SimArchiveHost> anyHost() {
+        return Optional.ofNullable(bank.anyProcess()).map(process -> hosts.get(process.id));
+    }
+
+    /// Whether a folder has a backup with all its files.
+    boolean isComplete(String folder) {
+        try {
+            var _ =
+                    new StoredBackup(
+                                    bucket.direct()
+                                            .folder(folder.substring(0, folder.length() - 1)),
+                                    keys)
+                            .verified();
+            return true;
+        } catch (IOException | BackupFailed _) {
+            return false;
+        }
+    }
+
     void play() {
         cluster.simulation().heal();
         new ClusterRest(bank).await();
+        if (hasLocationFaults) {
+            faults.contest();
+        }
         start("first");
         bank.repeat(Duration.ofMillis(random.pick(List.of(40, 120))), bank::transfer);
         cluster.await("the first backup", BOUND, () -> backups > 0 ? "" : "there is none");
@@ -116,8 +152,16 @@ final class ArchiveRun {
         if (cluster.isHarsh()) {
             bank.repeat(Duration.ofMillis(300), bank::transferAtOnce);
         }
+        if (cluster.firstBuild() == ClusterVersion.LATEST
+                && bounds.recordedBytesMax() == Long.MAX_VALUE) {
+            bank.repeat(Duration.ofMillis(100), bank::changeHash);
+        }
         reader.start();
-        disturb();
+        if (hasLocationFaults) {
+            disturbHistory();
+        } else {
+            disturb();
+        }
         end();
     }
 
@@ -179,10 +223,28 @@ final class ArchiveRun {
             start("second");
         }
         cluster.storm(0.5);
-        moments.check(mayHaveGaps);
+        moments.check(mayHaveGaps, hasLocationFaults);
     }
 
-    /// A backup is complete. Without a retention, it is sometimes damaged at once.
+    private void disturbHistory() {
+        bucket.failureChance = random.pick(List.of(0.0, 0.02));
+        bucket.hangChance = random.pick(List.of(0.0, 0.01));
+        if (random.chance(0.7)) {
+            bank.repeat(Duration.ofMillis(random.pick(List.of(200, 800))), faults::strike);
+        }
+        cluster.storm(0.5);
+        if (random.chance(0.6)) {
+            Runnable rollBack = cluster.snapshotDisks();
+            cluster.simulation().heal();
+            cluster.storm(random.pick(List.of(0.5, 1.5)));
+            rollBack.run();
+            cluster.simulation().heal();
+        }
+        cluster.storm(1);
+        moments.check(mayHaveGaps, hasLocationFaults);
+    }
+
+    /// A backup is complete. It is sometimes damaged at once.
     void published(StoredBackup backup, TargetAddress target) throws IOException {
         backups++;
         scheduledBackups += target.equals(SCHEDULED) ? 1 : 0;
@@ -194,13 +256,14 @@ final class ArchiveRun {
                                 location.substring(
                                         bucket.direct().toString().length(),
                                         location.length() - 1));
-        if (keep == 0 && backups > 1 && random.chance(0.5)) {
+        if (backups > 1 && random.chance(keep == 0 ? 0.4 : 0.1) && !isEnding) {
             damaged.add(new StoredBackup(files, keys).described().id());
             files.delete("manifest");
         }
     }
 
     private void end() {
+        isEnding = true;
         bank.stop();
         bucket.failureChance = 0;
         bucket.hangChance = 0;
@@ -211,6 +274,9 @@ final class ArchiveRun {
                 "a scheduled backup",
                 () -> keep == 0 || scheduledBackups > before ? "" : "there is none");
         set(ArchiveSettings.SCHEDULE, "");
+        // the drain must wait for this transfer
+        bucket.isDown = !mayHaveGaps;
+        bank.transfer();
         // together: a replica that replays its log may not show its locks yet
         cluster.await(
                 "the end of all transfers",
@@ -226,17 +292,57 @@ final class ArchiveRun {
                         .mapToLong(machine -> ((StoreMachine) machine).appliedMicros)
                         .max()
                         .orElseThrow();
+        drain(endMicros);
         await(
                 "a moment after the last write",
                 () -> moments.latest(endMicros) == null ? "none can be restored" : "");
-        if (!balances.equals(moments.latest(endMicros))) {
+        FollowedBank restored = Objects.requireNonNull(moments.latest(endMicros));
+        if (!balances.equals(restored.balances())) {
             throw cluster.unsafe(
-                    "the archive gives " + moments.latest(endMicros) + " instead of " + balances);
+                    "the archive gives " + restored.balances() + " instead of " + balances);
         }
-        moments.check(mayHaveGaps);
+        moments.check(mayHaveGaps, hasLocationFaults);
         await("the reader", () -> reader.hasReached(endMicros) ? "" : "it lags");
-        reader.require(balances);
+        reader.require(restored);
+        requireReports();
+    }
+
+    /// Rule A11. The cluster may not have noticed the latest damage yet.
+    private void drain(long endMicros) {
+        List<ArchiveDrain.Result> results = new ArrayList<>();
+        anyHost().orElseThrow().drain(results::add);
+        cluster.after(random.nextLong(300_000_000), () -> bucket.isDown = false);
+        cluster.await(
+                "the drain", BOUND.multipliedBy(2), () -> results.isEmpty() ? "it waits" : "");
+        bucket.isDown = false;
+        ArchiveDrain.Result result = results.getFirst();
+        if (!result.obstacle().isEmpty()
+                || result.untilMicros() < endMicros
+                || (!mayHaveGaps && moments.latest(result.untilMicros() - 1) == null)) {
+            throw cluster.unsafe(
+                    "the last write was at " + endMicros + ", and the drain gives " + result);
+        }
+    }
+
+    /// Without changes, neither the writer nor other nodes nor the reader ask the bucket in each
+    /// round.
+    private void requireRest() {
+        cluster.simulation().run(timing.idle());
+        int writes = bucket.segmentWrites;
+        int listings = bucket.segmentListings;
+        cluster.simulation().run(timing.idle());
+        if (bucket.segmentWrites > writes + 4 || bucket.segmentListings > listings + 16) {
+            throw cluster.unsafe(
+                    "an idle archive has %d writes and %d listings in 25 rounds"
+                            .formatted(
+                                    bucket.segmentWrites - writes,
+                                    bucket.segmentListings - listings));
+        }
+    }
+
+    private void requireReports() {
         if (keep == 0) {
+            isEnding = false;
             int earlier = backups;
             await(
                     "a backup on request",
@@ -249,8 +355,11 @@ final class ArchiveRun {
                     });
         }
         isBackupRefused = true;
-        await("the report of all gaps", () -> moments.misreported(ArchiveHole.in(settings())));
+        await("the report of all gaps", () -> moments.misreported(settings()));
         await("the verification", () -> moments.unverified(BackupVerification.in(settings())));
+        if (!mayHaveGaps && cluster.firstBuild() == ClusterVersion.LATEST) {
+            requireRest();
+        }
     }
 
     /// Checks a condition that is too costly for every event.
@@ -262,7 +371,7 @@ final class ArchiveRun {
                 BOUND,
                 () -> {
                     if (cluster.simulation().trueTimeMicros() >= nextMicros[0]) {
-                        nextMicros[0] = cluster.simulation().trueTimeMicros() + 50_000;
+                        nextMicros[0] = cluster.simulation().trueTimeMicros() + 150_000;
                         last[0] = missing.get();
                     }
                     return last[0];

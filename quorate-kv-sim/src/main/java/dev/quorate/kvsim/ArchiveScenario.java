@@ -21,13 +21,18 @@ public enum ArchiveScenario implements CountingScenario {
     /// Rule B1: otherwise the schedule would end with its node. Rule B2: otherwise damage would be
     /// found only at the restore.
     ///
-    /// Checks rules A1, A2 and A6.
+    /// Checks rules A1, A2, A6, A8, A11 and A12.
     ARCHIVE,
 
     /// The replicas have little room, or the archive is replaced. Each gap must be reported.
     ///
     /// Rule A5: otherwise a gap would go unnoticed.
-    ARCHIVE_GAPS;
+    ARCHIVE_GAPS,
+    /// Objects are lost, replaced or added by others, backups are renamed, and all disks return to
+    /// a snapshot. Exactly the moments that the cluster reports must be restorable.
+    ///
+    /// Checks rules A7, A9, A10, B3 and B5.
+    ARCHIVE_HISTORIES;
 
     @Override
     public String label() {
@@ -37,23 +42,30 @@ public enum ArchiveScenario implements CountingScenario {
     @Override
     public Map<String, Integer> playCounting(SimCluster cluster) {
         SimBank bank = new SimBank(cluster);
-        ArchiveRun run = new ArchiveRun(bank, this == ARCHIVE_GAPS);
+        ArchiveRun run = new ArchiveRun(bank, this);
         Prng random = bank.random;
         SimConfig drawn = StoreScenario.STORE_CALM.config(random);
         // a replica that is new, or has fetched a snapshot, has no recording
         SimConfig config =
-                this == ARCHIVE
+                this != ARCHIVE_GAPS
                         ? drawn.resized(3, 2).withRaftLimits(RaftConfig.Limits.DEFAULT)
                         : drawn.resized(drawn.nodes(), 2);
         Faults faults =
-                this == ARCHIVE
+                this != ARCHIVE_GAPS
                         ? random.pick(
                                 List.of(
                                         Faults.NONE,
                                         Faults.crashes(random),
                                         Faults.partitions(random)))
                         : StoreScenario.drawFaults(random);
-        cluster.create(bank, config, faults, 1, cluster.drawBuild(ClusterVersion.V5));
+        cluster.create(
+                bank,
+                config,
+                faults,
+                1,
+                this == ARCHIVE_HISTORIES
+                        ? ClusterVersion.LATEST
+                        : cluster.drawBuild(ClusterVersion.V5));
         return bank.play("the archive", run::play);
     }
 }

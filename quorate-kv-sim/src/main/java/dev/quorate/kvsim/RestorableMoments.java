@@ -1,26 +1,28 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.backup.RowChange;
+import dev.quorate.kv.changes.RowDecoder;
 import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.BackupVerification;
+import dev.quorate.metadata.RestorableRange;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.archive.BackupDescription;
 import dev.quorate.node.archive.SegmentFolder;
 import dev.quorate.node.archive.SegmentReader;
 import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.node.objects.ObjectStore;
-import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks what a bucket can restore of a bank, as a restore would read it.
@@ -28,6 +30,7 @@ final class RestorableMoments {
     private final SimBank bank;
     private final ObjectStore bucket;
     private final Keyring keys;
+    private final RowDecoder decoder = new RowDecoder();
 
     /// The ids of backups that the scenario has damaged. Their rows remain readable.
     private final Set<String> damaged;
@@ -39,7 +42,15 @@ final class RestorableMoments {
     ///
     /// @param end why no more follow; null at the head
     private record Replay(
-            Map<String, Long> balances, long untilMicros, SegmentReader.@Nullable Missing end) {}
+            BackupCatalog.Entry base,
+            FollowedBank state,
+            long untilMicros,
+            @Nullable BackupFailed end) {
+        boolean endsAtGap() {
+            return end instanceof SegmentReader.Missing missing
+                    && missing.kind() == SegmentReader.Missing.Kind.GAP;
+        }
+    }
 
     private interface Reading<T extends @Nullable Object> {
         T from(BackupCatalog catalog) throws IOException;
@@ -60,8 +71,29 @@ final class RestorableMoments {
         }
     }
 
+    private static BackupDescription descriptionOf(BackupCatalog.Entry backup) {
+        return Objects.requireNonNull(backup.description());
+    }
+
     private List<BackupCatalog.Entry> bases() {
         return read(BackupCatalog::all).stream().filter(one -> one.position().isPresent()).toList();
+    }
+
+    /// The replays of the backups that the archive confirms, the latest first.
+    private Stream<Replay> replays() {
+        return bases().reversed().stream().filter(this::isConfirmed).map(this::replay);
+    }
+
+    private boolean isConfirmed(BackupCatalog.Entry base) {
+        return read(catalog -> {
+            SegmentReader in = SegmentReader.after(descriptionOf(base), catalog.segments());
+            try {
+                var _ = in.confirm();
+            } catch (BackupFailed _) {
+                // the replay meets it too, if that matters
+            }
+            return in.isConfirmed();
+        });
     }
 
     /// Once there is a backup, no deletion may remove the last intact one.
@@ -78,11 +110,11 @@ final class RestorableMoments {
     }
 
     /// Checks every moment after every backup.
-    void check(boolean mayHaveGaps) {
-        for (BackupCatalog.Entry base : bases()) {
-            SegmentReader.Missing end = replay(base).end();
-            if (end != null && !(end.isGap() && mayHaveGaps)) {
-                throw bank.cluster.unsafe("after " + base.backup() + ", " + end.getMessage());
+    void check(boolean mayHaveGaps, boolean mayHaveDamage) {
+        for (Replay replay : replays().toList()) {
+            if (replay.end() != null && !(replay.endsAtGap() ? mayHaveGaps : mayHaveDamage)) {
+                throw bank.cluster.unsafe(
+                        "after " + replay.base().backup() + ", " + replay.end().getMessage());
             }
         }
         for (ObjectStore.Listed one : read(_ -> bucket.folder(SegmentFolder.NAME).list())) {
@@ -92,84 +124,102 @@ final class RestorableMoments {
         }
     }
 
-    /// The balances at the head, if that lies after a time and can be restored; otherwise null.
-    @Nullable Map<String, Long> latest(long afterMicros) {
-        ArchiveSegment.Header head = read(catalog -> catalog.segments().head(0));
-        for (BackupCatalog.Entry base : bases().reversed()) {
-            if (head != null
-                    && head.untilMicros() > Math.max(afterMicros, base.stampMicros())
-                    && base.position().orElseThrow() >= head.sinceMicros()) {
-                Replay replay = replay(base);
-                return replay.end() == null ? replay.balances() : null;
-            }
-        }
-        return null;
+    /// The state at the head, if that lies after a time and can be restored; otherwise null.
+    @Nullable FollowedBank latest(long afterMicros) {
+        return replays()
+                .filter(one ->
+                        one.end() == null
+                                && one.untilMicros()
+                                        > Math.max(afterMicros, one.base().stampMicros()))
+                .map(Replay::state)
+                .findFirst()
+                .orElse(null);
     }
 
     private Replay replay(BackupCatalog.Entry base) {
         return read(catalog -> {
             StoredBackup.Content content = base.backup().listed();
-            Map<String, Long> balances = new TreeMap<>();
+            FollowedBank state = new FollowedBank();
             for (VShardId vshard : CommandMix.VSHARDS) {
-                base.backup()
-                        .pieces(content, vshard)
-                        .forEachRemaining(piece -> BankArchive.load(balances, piece));
+                decoder.keys(() -> base.backup().pieces(content, vshard))
+                        .forEachRemaining(state::apply);
             }
-            bank.requireTotal("a backup", balances);
-            SegmentReader in =
-                    new SegmentReader(
-                            catalog.segments(),
-                            base.position().orElseThrow(),
-                            /* mayBePlain= */ false);
+            state.requireWhole(bank, "a backup");
+            SegmentReader in = SegmentReader.after(descriptionOf(base), catalog.segments());
+            long untilMicros = in.micros();
             try {
                 for (ArchiveSegment next = in.next(); next != null; next = in.next()) {
-                    apply(next.changes(), base.stampMicros(), balances);
+                    List<RowChange> changes = new ArrayList<>(next.changes());
+                    for (int part = 0; part < next.overflow().parts(); part++) {
+                        changes.addAll(catalog.segments().parts().read(next, part));
+                        bank.count("parts");
+                    }
+                    apply(changes, base.stampMicros(), state);
+                    untilMicros = in.micros();
                 }
-                return new Replay(balances, in.micros(), null);
-            } catch (SegmentReader.Missing missing) {
-                return new Replay(balances, in.micros(), missing);
+                return new Replay(base, state, untilMicros, null);
+            } catch (BackupFailed end) {
+                return new Replay(base, state, untilMicros, end);
             }
         });
     }
 
-    private void apply(List<RowChange> changes, long stampMicros, Map<String, Long> balances) {
-        for (int i = 0; i < changes.size(); i++) {
-            RowChange change = changes.get(i);
-            BankArchive.store(balances, change.row(), Objects.requireNonNull(change.value()));
-            boolean isLast =
-                    i + 1 == changes.size() || changes.get(i + 1).micros() > change.micros();
-            if (isLast && change.micros() >= stampMicros) {
-                bank.requireTotal("the moment " + change.micros(), balances);
-                Map<String, Long> other =
-                        seen.computeIfAbsent(change.micros(), _ -> new TreeMap<>(balances));
-                if (!other.equals(balances)) {
+    private void apply(List<RowChange> changes, long stampMicros, FollowedBank state) {
+        for (int from = 0, to = 0; from < changes.size(); from = to) {
+            long micros = changes.get(from).micros();
+            while (to < changes.size() && changes.get(to).micros() == micros) {
+                to++;
+            }
+            decoder.changes(changes.subList(from, to)).forEach(state::apply);
+            if (micros >= stampMicros) {
+                state.requireWhole(bank, "the moment " + micros);
+                Map<String, Long> other = seen.computeIfAbsent(micros, _ -> state.balances());
+                if (!other.equals(state.balances())) {
                     throw bank.cluster.unsafe(
                             "two backups give "
                                     + other
                                     + " and "
-                                    + balances
+                                    + state.balances()
                                     + " at "
-                                    + change.micros());
+                                    + micros);
                 }
                 bank.count("moments");
             }
         }
     }
 
-    /// A difference between the reported holes and the gaps after the backups; empty for none.
-    String misreported(List<ArchiveHole> holes) {
-        List<Long> ends = new ArrayList<>();
-        for (BackupCatalog.Entry base : bases()) {
-            Replay replay = replay(base);
-            long endMicros = replay.untilMicros();
-            if (replay.end() != null && !isReplaced(endMicros)) {
-                ends.add(endMicros);
-                if (holes.stream()
-                        .noneMatch(hole ->
-                                hole.afterMicros() <= endMicros
-                                        && endMicros < hole.untilMicros())) {
-                    return "the gap after " + endMicros + " is not among " + holes;
-                }
+    /// A difference between what the cluster reports and what can be restored; empty for none.
+    String misreported(Map<String, String> settings) {
+        List<ArchiveHole> holes = ArchiveHole.in(settings);
+        List<Replay> intact =
+                replays().filter(one -> !damaged.contains(descriptionOf(one.base()).id())).toList();
+        List<RestorableRange> ranges =
+                RestorableRange.union(
+                        intact.stream()
+                                .map(one ->
+                                        new RestorableRange(
+                                                one.base().stampMicros(),
+                                                one.end() == null
+                                                        ? RestorableRange.OPEN
+                                                        : one.untilMicros()))
+                                .toList());
+        if (!ranges.equals(RestorableRange.in(settings))) {
+            return ranges + " can be restored, not " + RestorableRange.in(settings);
+        }
+        List<Replay> lossy =
+                intact.stream()
+                        .filter(one ->
+                                one.end() != null
+                                        && !(one.end() instanceof SegmentReader.Missing missing
+                                                && one.endsAtGap()
+                                                && missing.gap().isEmpty()))
+                        .toList();
+        for (Replay one : lossy) {
+            if (holes.stream()
+                    .noneMatch(hole ->
+                            hole.afterMicros() <= one.untilMicros()
+                                    && one.untilMicros() < hole.untilMicros())) {
+                return "the loss after " + one.untilMicros() + " is not among " + holes;
             }
         }
         for (ArchiveHole hole : holes) {
@@ -178,30 +228,16 @@ final class RestorableMoments {
                 return hole + " has left the retention";
             }
         }
-        if (!ends.isEmpty()) {
-            bank.count("reported gaps");
+        lossy.forEach(one -> bank.count(one.endsAtGap() ? "reported gaps" : "reported damage"));
+        if (holes.stream().anyMatch(hole -> hole.cause().contains("rolled back"))) {
+            bank.count("reported forks");
         }
         return "";
     }
 
-    /// Whether another archive begins at a time.
-    private boolean isReplaced(long micros) {
-        return read(catalog -> {
-            String name = String.format(Locale.ROOT, "%018d", micros);
-            Bytes stored = Objects.requireNonNull(bucket.folder(SegmentFolder.NAME).read(name));
-            ArchiveSegment gap =
-                    ArchiveSegment.decode(
-                            keys.id().isEmpty() ? stored : keys.decrypt(name, stored, name));
-            return gap.header().archive().equals("second")
-                    && gap.header().gaps().stream()
-                            .noneMatch(one -> one.untilMicros() == gap.header().untilMicros());
-        });
-    }
-
     /// What the cluster's verification lacks; empty once it is right about the newest backup.
     String unverified(BackupVerification last) {
-        String newest =
-                Objects.requireNonNull(read(BackupCatalog::all).getLast().description()).id();
+        String newest = descriptionOf(read(BackupCatalog::all).getLast()).id();
         boolean isDamaged = damaged.contains(newest);
         if (!last.backup().equals(newest)
                 || last.state()

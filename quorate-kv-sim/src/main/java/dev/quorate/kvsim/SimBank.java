@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -64,6 +65,31 @@ final class SimBank extends SimProgram {
                 "decrby " + random.pick(ACCOUNTS) + " " + 2 * amount,
                 "incrby " + random.pick(ACCOUNTS) + " " + amount,
                 "incrby " + random.pick(ACCOUNTS) + " " + amount);
+    }
+
+    /// Adds to a hash, or renames one, within its slot or into another.
+    void changeHash() {
+        List<String> names =
+                List.of(
+                        "{" + TAGS.getFirst() + "}h",
+                        "{" + TAGS.getFirst() + "}new",
+                        "{" + TAGS.getLast() + "}h");
+        String key = random.pick(names);
+        if (random.chance(0.5)) {
+            send("rename " + key + " " + random.pick(names));
+        } else {
+            send(
+                    "hset "
+                            + key
+                            + IntStream.range(0, 1 + random.nextInt(12))
+                                    .mapToObj(_ ->
+                                            " f"
+                                                    + random.nextInt(40)
+                                                    + " "
+                                                    + Integer.toString(random.nextInt(1_000))
+                                                            .repeat(20))
+                                    .collect(Collectors.joining()));
+        }
     }
 
     /// Starts several transfers while one node applies slowly. It then applies them in one batch,

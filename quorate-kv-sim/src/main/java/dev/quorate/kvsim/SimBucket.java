@@ -1,18 +1,22 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.node.archive.SegmentFolder;
 import dev.quorate.node.objects.ObjectStore;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
+import dev.quorate.transport.failure.Refused;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +37,12 @@ final class SimBucket {
 
     double hangChance;
     boolean isDown;
+    boolean refusesDeletes;
+
+    /// The numbers of written segments, and of listings of their folder.
+    int segmentWrites;
+
+    int segmentListings;
 
     /// Gets the path of each deleted object.
     Consumer<String> afterDelete = _ -> {};
@@ -54,6 +64,21 @@ final class SimBucket {
         return new Folder(null, "");
     }
 
+    /// The paths of all objects that begin with a text.
+    List<String> paths(String start) {
+        return objects.keySet().stream().filter(path -> path.startsWith(start)).toList();
+    }
+
+    /// Removes an object behind the back of the cluster, and returns its content.
+    Bytes lose(String path) {
+        return Objects.requireNonNull(objects.remove(path)).content();
+    }
+
+    /// Adds or replaces an object in the same way.
+    void put(String path, Bytes content) {
+        objects.put(path, new Stored(content, cluster.simulation().trueTimeMicros()));
+    }
+
     private final class Folder implements ObjectStore {
         private final @Nullable StoreProcess process;
         private final String prefix;
@@ -61,6 +86,10 @@ final class SimBucket {
         Folder(@Nullable StoreProcess process, String prefix) {
             this.process = process;
             this.prefix = prefix;
+        }
+
+        private boolean isOfSegments() {
+            return process != null && prefix.equals(SegmentFolder.NAME + "/");
         }
 
         /// Runs a request.
@@ -90,6 +119,7 @@ final class SimBucket {
 
         @Override
         public boolean create(String name, Bytes content) throws IOException {
+            segmentWrites += isOfSegments() ? 1 : 0;
             return send(
                     /* mayBeLate= */ true,
                     () ->
@@ -114,6 +144,7 @@ final class SimBucket {
 
         @Override
         public List<Listed> list(String after, int countMax) throws IOException {
+            segmentListings += isOfSegments() ? 1 : 0;
             List<Listed> found = new ArrayList<>();
             for (int before = -PAGE; found.size() == before + PAGE && found.size() < countMax; ) {
                 before = found.size();
@@ -150,6 +181,9 @@ final class SimBucket {
 
         @Override
         public void delete(String name) throws IOException {
+            if (refusesDeletes && process != null) {
+                throw new Refused("the credentials cannot delete");
+            }
             var _ =
                     send(
                             /* mayBeLate= */ true,
@@ -172,7 +206,7 @@ final class SimBucket {
         }
 
         @Override
-        public void abortWrites(long beforeMicros) {}
+        public void abortWrites(long beforeMicros, Predicate<String> isOwn) {}
 
         @Override
         public String toString() {

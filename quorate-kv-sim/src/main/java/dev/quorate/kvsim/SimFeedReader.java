@@ -2,18 +2,16 @@ package dev.quorate.kvsim;
 
 import dev.quorate.changes.ChangeFeed;
 import dev.quorate.changes.ChangesGoneException;
-import dev.quorate.changes.FeedChange;
 import dev.quorate.changes.FeedPage;
 import dev.quorate.changes.FeedTransaction;
 import dev.quorate.node.changes.ArchiveFeed;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
 
 /// Rebuilds a bank from the change feed, through any node. It often forgets the positions that it
@@ -23,7 +21,7 @@ final class SimFeedReader {
 
     private final SimBank bank;
     private final Function<NodeId, ArchiveFeed> feeds;
-    private final Map<String, Long> balances = new TreeMap<>();
+    private FollowedBank state = new FollowedBank();
     private String position = ChangeFeed.ALL;
     private String stored = ChangeFeed.ALL;
     private boolean isReading;
@@ -61,7 +59,8 @@ final class SimFeedReader {
         }
         try {
             if (position.equals(ChangeFeed.ALL)) {
-                balances.clear();
+                state = new FollowedBank();
+                repeatedUntil = Instant.EPOCH;
             }
             FeedPage page = feed.read(position, _ -> true, Duration.ZERO, () -> false);
             for (FeedTransaction transaction : page.transactions()) {
@@ -81,29 +80,47 @@ final class SimFeedReader {
     }
 
     private void apply(FeedTransaction transaction) {
-        for (FeedChange change : transaction.changes()) {
-            balances.put(change.key().toString(), Long.parseLong(String.valueOf(change.value())));
+        transaction.changes().forEach(state::apply);
+        if (transaction.isSnapshot()) {
+            // older backups do not say which changes they contain
+            boolean isExact = bank.cluster.firstBuild() >= ClusterFeature.ARCHIVE_HISTORIES.since();
+            repeatedUntil =
+                    isExact
+                            ? repeatedUntil
+                            : Collections.max(List.of(repeatedUntil, transaction.time()));
+            return;
         }
-        if (!transaction.isSnapshot()) {
-            if (!transaction.time().isAfter(last)) {
-                throw bank.cluster.unsafe("the feed gives " + transaction + " after " + last);
-            }
-            last = transaction.time();
-            if (!last.isBefore(repeatedUntil)) {
-                bank.requireTotal("the feed at " + last, balances);
-                bank.count("followed transactions");
-            }
+        if (!transaction.time().isAfter(last)) {
+            throw bank.cluster.unsafe("the feed gives " + transaction + " after " + last);
         }
-        repeatedUntil = Collections.max(List.of(repeatedUntil, transaction.time()));
+        if (transaction.isPartial()) {
+            bank.count("divided transactions in the feed");
+            return;
+        }
+        last = transaction.time();
+        if (!last.isBefore(repeatedUntil)) {
+            state.dropUnused();
+            state.requireWhole(bank, "the feed at " + last);
+            bank.count("followed transactions");
+            repeatedUntil = last;
+        }
     }
 
     boolean hasReached(long micros) {
-        return position.matches("\\d+") && Long.parseLong(position) > micros;
+        return position.matches("\\d+(\\..*)?")
+                && Long.parseLong(position.replaceFirst("\\..*", "")) > micros;
     }
 
-    void require(Map<String, Long> expected) {
-        if (!balances.equals(expected)) {
-            throw bank.cluster.unsafe("the feed gives " + balances + " instead of " + expected);
+    void require(FollowedBank expected) {
+        if (!state.balances().equals(expected.balances())
+                || !state.hashes().equals(expected.hashes())) {
+            throw bank.cluster.unsafe(
+                    "the feed gives %s and %s instead of %s and %s"
+                            .formatted(
+                                    state.balances(),
+                                    state.hashes(),
+                                    expected.balances(),
+                                    expected.hashes()));
         }
     }
 }

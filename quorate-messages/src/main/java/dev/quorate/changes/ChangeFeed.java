@@ -18,7 +18,7 @@ public interface ChangeFeed {
     String NOW = "now";
 
     /// The position of a reader that first wants all present keys. It gets those of the latest
-    /// backup, and then all changes since shortly before that backup.
+    /// backup, and then all later changes.
     String ALL = "all";
 
     /// Reads some transactions after a position. A page may be empty although there are more.

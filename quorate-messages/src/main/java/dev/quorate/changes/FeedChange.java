@@ -59,13 +59,25 @@ public record FeedChange(
     /// | `list` | a number that ascends from head to tail | element |
     /// | `stream` | ID | fields and values |
     /// | `string` | offset of a page of 8 KiB | its bytes; the rest of the page is zeros |
-    /// | `entity` | the key in its stored form | JSON |
+    /// | `entity` | the key in its stored form; see [#key] | JSON |
     ///
     /// @param values none if it was removed
     public record Element(FeedBytes name, List<FeedBytes> values) {
         /// Copies the list.
         public Element {
             values = List.copyOf(values);
+        }
+
+        /// The key of an entity's element as JSON, such as `7` or
+        /// `{"day":"2026-01-05","number":7}`. Null for the elements of Redis keys, and before
+        /// cluster version 6.
+        public @Nullable String key() {
+            return name.json;
+        }
+
+        /// The same element with its [#key].
+        public Element withKey(String json) {
+            return new Element(name.withJson(json), values);
         }
     }
 }

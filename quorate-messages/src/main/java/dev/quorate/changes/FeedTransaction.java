@@ -14,4 +14,10 @@ public record FeedTransaction(
     public FeedTransaction {
         changes = List.copyOf(changes);
     }
+
+    /// Whether more changes of this transaction follow, with the same time. The feed divides a
+    /// transaction of many mebibytes, such as the renaming of a large collection.
+    public boolean isPartial() {
+        return position.contains("+");
+    }
 }

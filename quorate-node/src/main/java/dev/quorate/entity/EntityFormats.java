@@ -5,9 +5,11 @@ import com.fasterxml.jackson.databind.Module;
 import dev.quorate.message.Message;
 import dev.quorate.node.json.JsonFormats;
 import dev.quorate.service.Codec;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// Creates the JSON formats of one entity type. Thread-safe.
 ///
@@ -88,5 +90,12 @@ public final class EntityFormats {
     /// The class of a value; for an enum constant with a body, that of its enum.
     public static Class<?> classOf(Object value) {
         return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+    }
+
+    /// Reads a sorted key, or a component of one, that is no record; null for an unknown class.
+    ///
+    /// @param className its simple name
+    public static @Nullable Object readKey(String className, ByteBuffer in) {
+        return OrderedKeys.readPlain(className, in);
     }
 }

@@ -20,6 +20,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The keys of a [Sorted] collection as bytes that sort like the keys, as in a tuple encoding.
 record OrderedKeys(BiConsumer<Object, BytesWriter> writer, Function<ByteBuffer, Object> reader)
@@ -104,6 +105,15 @@ record OrderedKeys(BiConsumer<Object, BytesWriter> writer, Function<ByteBuffer, 
                                         parts.stream()
                                                 .map(part -> part.reader.apply(in))
                                                 .toArray())));
+    }
+
+    /// Reads a key of a class that is no record; null if no such class has this simple name.
+    static @Nullable Object readPlain(String className, ByteBuffer in) {
+        return PLAIN.entrySet().stream()
+                .filter(one -> one.getKey().getSimpleName().equals(className))
+                .findFirst()
+                .map(one -> one.getValue().reader.apply(in))
+                .orElse(null);
     }
 
     private interface Reflective<T> {

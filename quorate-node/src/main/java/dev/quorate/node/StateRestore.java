@@ -13,6 +13,7 @@ import dev.quorate.metadata.rules.RestoreRules;
 import dev.quorate.node.ShardChangeSender.ForGroup;
 import dev.quorate.node.WholeState.Failed;
 import dev.quorate.node.call.EntityHost;
+import dev.quorate.node.call.ProgramShapes;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.shard.ShardAnswer;
@@ -24,6 +25,7 @@ import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -64,6 +66,17 @@ public final class StateRestore {
         this.vshards = vshards;
         changes = new ShardChangeSender(gateway);
         this.state = state;
+    }
+
+    /// Checks that this node's program can read the entities of a backup.
+    ///
+    /// @throws WholeState.Failed if it cannot
+    /// @hidden
+    public void requireReadable(Map<String, Bytes> shapes) {
+        String refusal = entities == null ? "" : ProgramShapes.refusal(entities, shapes);
+        if (!refusal.isEmpty()) {
+            throw new WholeState.Failed(refusal);
+        }
     }
 
     /// The pieces of an application's backup as this cluster loads them: adapted services need

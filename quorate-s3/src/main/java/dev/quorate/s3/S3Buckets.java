@@ -25,9 +25,14 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 public final class S3Buckets implements BucketProvider {
     private static final Duration CONNECT = Duration.ofSeconds(5);
     private static final Duration SILENCE = Duration.ofSeconds(20);
-    private static final int ATTEMPTS = 5;
 
-    /// By endpoint. A client has no threads, and refreshes its credentials itself.
+    /// For a download that trickles; uploads have deadlines by their size.
+    private static final Duration ATTEMPT = Duration.ofMinutes(5);
+
+    /// Callers that can wait longer retry on their own.
+    private static final int ATTEMPTS = 3;
+
+    /// By endpoint. A client has only daemon threads, and refreshes its credentials itself.
     private static final Map<String, S3Client> CLIENTS = new ConcurrentHashMap<>();
 
     /// Used by the service loader.
@@ -75,11 +80,12 @@ public final class S3Buckets implements BucketProvider {
                                         .socketTimeout(SILENCE))
                         // with jittered backoff, which is longer after throttling
                         .overrideConfiguration(calls ->
-                                calls.retryStrategy(
-                                        AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                                                .maxAttempts(ATTEMPTS)
-                                                .circuitBreakerEnabled(false)
-                                                .build()))
+                                calls.apiCallAttemptTimeout(ATTEMPT)
+                                        .retryStrategy(
+                                                AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                                        .maxAttempts(ATTEMPTS)
+                                                        .circuitBreakerEnabled(false)
+                                                        .build()))
                         // many servers lack the newer checksums; all check Content-MD5
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)

@@ -1,17 +1,24 @@
 package dev.quorate.s3;
 
 import dev.quorate.node.objects.ObjectStore;
+import dev.quorate.transport.failure.Refused;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -34,6 +41,11 @@ final class S3Store implements ObjectStore {
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
     private static final int PRECONDITION_FAILED = 412;
+    private static final Set<Integer> PERMANENT = Set.of(301, 401, FORBIDDEN, NOT_FOUND, 405, 501);
+    private static final Duration UPLOAD_MIN = Duration.ofSeconds(20);
+
+    /// For each of the eight uploads of a backup.
+    private static final int UPLOAD_BYTES_PER_SECOND = 128 << 10;
 
     private final S3Client client;
     private final String bucket;
@@ -59,6 +71,7 @@ final class S3Store implements ObjectStore {
                                 put.bucket(bucket)
                                         .key(prefix + name)
                                         .ifNoneMatch("*")
+                                        .overrideConfiguration(deadlineFor(body))
                                         .contentMD5(Md5Utils.md5AsBase64(body)),
                         RequestBody.fromBytes(body));
             }
@@ -89,6 +102,7 @@ final class S3Store implements ObjectStore {
                                                         .key(key)
                                                         .uploadId(id)
                                                         .partNumber(number)
+                                                        .overrideConfiguration(deadlineFor(body))
                                                         .contentMD5(Md5Utils.md5AsBase64(body)),
                                         RequestBody.fromBytes(body))
                                 .eTag();
@@ -194,7 +208,7 @@ final class S3Store implements ObjectStore {
 
     /// Also aborts the uploads in the folders below this one.
     @Override
-    public void abortWrites(long beforeMicros) throws IOException {
+    public void abortWrites(long beforeMicros, Predicate<String> isOwn) throws IOException {
         Instant before = Instant.EPOCH.plus(beforeMicros, ChronoUnit.MICROS);
         try {
             for (MultipartUpload upload :
@@ -202,6 +216,7 @@ final class S3Store implements ObjectStore {
                             .uploads()) {
                 // some servers give no time; an aborted upload fails, and is repeated
                 if (upload.key().startsWith(prefix)
+                        && isOwn.test(upload.key().substring(prefix.length()))
                         && (upload.initiated() == null || upload.initiated().isBefore(before))) {
                     abort(upload.key(), upload.uploadId());
                 }
@@ -213,9 +228,24 @@ final class S3Store implements ObjectStore {
 
     /// Has neither the server's text nor the cause, because these may repeat a key id or a token.
     private IOException failure(String verb, String name, RuntimeException failed) {
-        return new IOException(
+        String sentence =
                 "cannot %s %s: %s"
-                        .formatted(verb, name.isEmpty() ? this : locate(name), cause(failed)));
+                        .formatted(verb, name.isEmpty() ? this : locate(name), cause(failed));
+        return isPermanent(failed) ? new Refused(sentence) : new IOException(sentence);
+    }
+
+    /// Amazon answers a slow upload, and credentials that are about to be renewed, with 400.
+    private static boolean isPermanent(RuntimeException failed) {
+        return failed instanceof S3Exception reply
+                && !reply.isThrottlingException()
+                && PERMANENT.contains(reply.statusCode());
+    }
+
+    /// The deadline of one attempt at an upload. The socket's timeout covers only reads.
+    private static Consumer<AwsRequestOverrideConfiguration.Builder> deadlineFor(byte[] body) {
+        return request ->
+                request.apiCallAttemptTimeout(
+                        UPLOAD_MIN.plusSeconds(body.length / UPLOAD_BYTES_PER_SECOND));
     }
 
     private static String cause(RuntimeException failed) {
@@ -229,6 +259,9 @@ final class S3Store implements ObjectStore {
                             remedy(reply));
         }
         for (Throwable at = failed; at != null; at = at.getCause()) {
+            if (at instanceof ApiCallAttemptTimeoutException) {
+                return "the server has not completed the request in time: check the network";
+            }
             if (at instanceof IOException network) {
                 return "the server does not reply (%s): check the network, and AWS_ENDPOINT_URL"
                         .formatted(network);

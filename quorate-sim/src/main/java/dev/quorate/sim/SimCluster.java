@@ -21,10 +21,12 @@ import dev.quorate.types.Moment;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.PeerMessage;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// One run of an [ApplicationScenario]: access to the processes, disks and time of its
@@ -192,6 +194,21 @@ public final class SimCluster {
     public Journal rewriteJournal(NodeId node) {
         world().isRecovered = true;
         return simulation().node(node).storage.open().journal();
+    }
+
+    /// Stops all nodes, and copies their disks. The returned action stops them again, and puts the
+    /// copies back; Raft's invariants are not checked afterwards.
+    public Runnable snapshotDisks() {
+        List<NodeId> all =
+                LongStream.rangeClosed(1, config().nodes()).mapToObj(NodeId::new).toList();
+        all.forEach(simulation()::crash);
+        List<Runnable> copies =
+                all.stream().map(id -> simulation().node(id).storage.copy()).toList();
+        return () -> {
+            all.forEach(simulation()::crash);
+            world().isRecovered = true;
+            copies.forEach(Runnable::run);
+        };
     }
 
     /// Makes the next batch of a group's state machine on a running node take longer, as a long

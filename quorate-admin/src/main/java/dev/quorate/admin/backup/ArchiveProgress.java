@@ -2,29 +2,42 @@ package dev.quorate.admin.backup;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
 
 /// The archive of changes that a node writes.
 ///
 /// @param directory for backups; empty if the node writes no archive
 /// @param until the last moment that can be restored; empty if the first backup is not complete
-/// @param lagSeconds age of that moment, or of the archive if there is none
+/// @param lagSeconds age of the oldest change that may be missing, or of the archive without a
+///   backup
 /// @param bytes written since the archive has begun, or begun again
-/// @param problem why the archive does not proceed; empty if it does
+/// @param problem why the archive does not proceed, or this node could not take it or the schedule
+///   over
 public record ArchiveProgress(
         String directory, String until, double lagSeconds, long bytes, String problem) {
     public static final ArchiveProgress NONE = new ArchiveProgress("", "", 0, 0, "");
 
     /// The progress of a writer.
     ///
-    /// @param reached the last moment that can be restored, or else the beginning of the archive
+    /// @param until the last moment that can be restored; null for none
+    /// @param reached up to which no change is missing, or else the beginning of the archive
     static ArchiveProgress of(
-            Object directory, Instant reached, boolean isRestorable, long bytes, String problem) {
+            Object directory,
+            @Nullable Instant until,
+            Instant reached,
+            long bytes,
+            String problem) {
         return new ArchiveProgress(
                 directory.toString(),
-                isRestorable ? reached.truncatedTo(ChronoUnit.MILLIS).toString() : "",
+                until == null ? "" : until.truncatedTo(ChronoUnit.MILLIS).toString(),
                 reached.until(Instant.now(), ChronoUnit.MILLIS) / 1_000.0,
                 bytes,
                 problem);
+    }
+
+    /// That of another node.
+    static ArchiveProgress ofStandby(String problem) {
+        return new ArchiveProgress("", "", 0, 0, problem);
     }
 
     /// Whether the node writes an archive.

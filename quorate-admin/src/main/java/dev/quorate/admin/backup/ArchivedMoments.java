@@ -1,7 +1,10 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.metadata.RestorableRange;
+import dev.quorate.node.archive.ArchiveCheck;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.BackupDescription;
+import dev.quorate.node.archive.BackupSurvey;
 import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.BackupFailed;
@@ -12,9 +15,12 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The moments that can be restored from a directory with backups and archived changes.
@@ -37,7 +43,7 @@ public final class ArchivedMoments {
     /// @param directory with backups, or a backup
     /// @throws BackupFailed if it contains none
     public static List<Span> in(BackupCatalog directory) throws IOException {
-        return in(directory, _ -> {});
+        return in(directory, List.of(), _ -> {});
     }
 
     /// The same for a directory without encryption.
@@ -48,43 +54,62 @@ public final class ArchivedMoments {
     /// The same.
     ///
     /// @param damage receives a sentence for each place at which the archive is damaged
-    static List<Span> in(BackupCatalog directory, Consumer<String> damage) throws IOException {
-        List<Span> spans = new ArrayList<>();
+    /// @param damagedIds backups whose content is damaged
+    static List<Span> in(BackupCatalog directory, List<String> damagedIds, Consumer<String> damage)
+            throws IOException {
+        List<RestorableRange> ranges = inFiles(directory, damage);
+        BackupSurvey survey =
+                new ArchiveCheck().run(directory, /* isWritten= */ false, damagedIds, 0);
+        ranges.addAll(survey.ranges());
+        survey.backups().stream()
+                .filter(one -> one.end() == BackupSurvey.End.DAMAGE)
+                .collect(
+                        Collectors.toMap(
+                                BackupSurvey.Base::cause,
+                                one -> Math.max(one.stampMicros(), one.untilMicros()),
+                                Math::min,
+                                LinkedHashMap::new))
+                .forEach((cause, micros) -> damage.accept(lossAfter(micros, cause)));
+        return RestorableRange.union(ranges).stream()
+                .map(one -> new Span(instant(one.fromMicros()), instant(one.untilMicros())))
+                .toList();
+    }
+
+    /// The ranges after the backups that were taken before cluster version 5.
+    private static List<RestorableRange> inFiles(BackupCatalog directory, Consumer<String> damage)
+            throws IOException {
+        List<RestorableRange> ranges = new ArrayList<>();
         LaterChanges read = null;
         for (BackupCatalog.Entry backup : directory.required()) {
             BackupDescription description = backup.description();
             if (description == null
-                    || !directory.keys().reads(description.keyId())
+                    || description.position().isPresent()
                     || (read != null && read.hasReached(description))) {
-                continue; // unreadable, or the same changes
+                continue;
             }
             try (LaterChanges in = LaterChanges.after(backup.backup(), description)) {
-                if (in == null) {
-                    continue;
+                if (in != null) {
+                    ranges.add(
+                            new RestorableRange(
+                                    description.stampMicros(), in.skipTo(Long.MAX_VALUE)));
+                    read = in;
+                    Optional.ofNullable(in.damage())
+                            .ifPresent(cause ->
+                                    damage.accept(
+                                            lossAfter(
+                                                    Math.max(
+                                                            description.stampMicros(),
+                                                            ranges.getLast().untilMicros()),
+                                                    cause)));
                 }
-                Span span =
-                        new Span(
-                                instant(description.stampMicros()),
-                                instant(in.skipTo(Long.MAX_VALUE)));
-                read = in;
-                if (in.damage() != null) {
-                    damage.accept(
-                            "%s: moments from %s to the next backup cannot be restored"
-                                    .formatted(in.damage(), max(span.from(), span.to())));
-                }
-                add(span, spans);
             }
         }
-        return spans;
+        return ranges;
     }
 
-    private static void add(Span span, List<Span> spans) {
-        Span last = spans.isEmpty() ? null : spans.getLast();
-        if (last != null && !span.from().isAfter(last.to())) {
-            spans.set(spans.size() - 1, new Span(last.from(), max(last.to(), span.to())));
-        } else if (!span.to().isBefore(span.from())) {
-            spans.add(span);
-        }
+    private static String lossAfter(long micros, String cause) {
+        return "%s: moments from %s to the next backup cannot be restored"
+                .formatted(cause, instant(micros));
     }
 
     private static Instant max(Instant one, Instant other) {
@@ -117,7 +142,9 @@ public final class ArchivedMoments {
     /// The latest backup from which the state of a moment can be restored.
     ///
     /// @throws BackupFailed if there is none; names the moments that can be chosen
-    static StoredBackup backupFor(BackupCatalog directory, Instant moment) throws IOException {
+    /// @param damagedIds backups that are left out
+    static StoredBackup backupFor(BackupCatalog directory, Instant moment, List<String> damagedIds)
+            throws IOException {
         long micros = ChronoUnit.MICROS.between(Instant.EPOCH, moment);
         directory.requireOneCluster();
         Set<String> tooShort = new HashSet<>();
@@ -125,6 +152,7 @@ public final class ArchivedMoments {
             BackupDescription description = backup.description();
             if (description == null
                     || description.stampMicros() > micros
+                    || damagedIds.contains(description.id())
                     || tooShort.contains(sequenceOf(description))) {
                 continue;
             }
@@ -141,10 +169,14 @@ public final class ArchivedMoments {
                     throw new BackupFailed(
                             in.damage() + ": choose a moment up to " + instant(untilMicros));
                 }
-                tooShort.add(sequenceOf(description));
+                // an earlier backup has the same changes, unless this one is not theirs or not
+                // confirmed yet
+                if (untilMicros > 0 || description.markMicros() == 0) {
+                    tooShort.add(sequenceOf(description));
+                }
             }
         }
-        List<Span> spans = in(directory);
+        List<Span> spans = in(directory, damagedIds, _ -> {});
         throw new BackupFailed(
                 spans.isEmpty()
                         ? directory
@@ -168,12 +200,32 @@ public final class ArchivedMoments {
     ///
     /// @throws BackupFailed if damage hides it
     static @Nullable Instant latestAfter(StoredBackup backup) throws IOException {
-        List<String> damage = new ArrayList<>();
-        List<Span> spans = in(new BackupCatalog(backup.files(), backup.keys()), damage::add);
-        if (!damage.isEmpty()) {
-            throw new BackupFailed(damage.getFirst() + "; name an earlier one with --at");
+        BackupDescription description = backup.described();
+        try (LaterChanges in = LaterChanges.after(backup, description)) {
+            long untilMicros = in == null ? 0 : in.skipTo(Long.MAX_VALUE);
+            String damage = in == null ? null : in.damage();
+            if (damage != null) {
+                throw new BackupFailed(
+                        lossAfter(Math.max(description.stampMicros(), untilMicros), damage)
+                                + "; name an earlier one with --at");
+            }
+            return untilMicros < description.stampMicros() || untilMicros == 0
+                    ? null
+                    : instant(untilMicros);
         }
-        return spans.isEmpty() ? null : spans.getLast().to();
+    }
+
+    /// The latest backup that is not of another history than the changes beside it.
+    static StoredBackup latestRelated(BackupCatalog directory) throws IOException {
+        List<BackupCatalog.Entry> all = directory.required();
+        for (BackupCatalog.Entry one : all.reversed()) {
+            try (LaterChanges in = LaterChanges.after(one.backup(), one.description())) {
+                if (in == null || in.skipTo(0) > 0 || !in.isUnrelated()) {
+                    return one.backup();
+                }
+            }
+        }
+        return all.getLast().backup();
     }
 
     /// The users at a moment after a verified backup; null if they were not saved.

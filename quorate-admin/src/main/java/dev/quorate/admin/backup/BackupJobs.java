@@ -1,19 +1,25 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.admin.files.FileTree;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.WholeState;
+import dev.quorate.node.archive.ArchiveDrain;
+import dev.quorate.node.archive.ArchiveHost;
+import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.archive.BackupCompletion;
 import dev.quorate.node.archive.BackupDrafts;
-import dev.quorate.node.archive.BackupRetention;
 import dev.quorate.node.archive.BackupSchedule;
-import dev.quorate.node.archive.StoredBackup;
+import dev.quorate.node.archive.LocationClaim;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.node.objects.Keyring;
+import dev.quorate.node.objects.ObjectStore;
+import dev.quorate.node.objects.RequestRetries;
 import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.PrintableText;
@@ -28,7 +34,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,11 +46,16 @@ public final class BackupJobs implements AutoCloseable {
 
     private static final Duration CONFIRMED = Duration.ofSeconds(5);
     private static final Duration CANCEL_WAIT = Duration.ofSeconds(3);
+    private static final Duration DRAIN_WAIT = Duration.ofSeconds(30);
 
     private final Quorate node;
     private final Function<Throwable, @Nullable String> explanation;
     private final JobCounters counters = new JobCounters();
     private final ClusterDuties duties;
+    private final ArchiveHost host;
+
+    /// Has what a restore has downloaded.
+    private final Path downloads;
 
     /// Names the directory of the backup that is being written, for the clean-up after a kill.
     private final Path writing;
@@ -70,7 +81,10 @@ public final class BackupJobs implements AutoCloseable {
                     .name("quorate-backup-clean-up")
                     .start(() -> UnfinishedBackup.deleteAbandoned(target));
         }
-        duties = new ClusterDuties(node, new NodeArchiveHost(node, this), home);
+        downloads = home.resolve("downloads");
+        FileTree.delete(downloads);
+        host = new NodeArchiveHost(node, this);
+        duties = new ClusterDuties(node, host, home);
         duties.start();
     }
 
@@ -81,8 +95,7 @@ public final class BackupJobs implements AutoCloseable {
     /// Begins a backup for the schedule or the archive, unless another job runs.
     synchronized void backupIfIdle(TargetAddress target) {
         if (isIdle()) {
-            BackupSchedule schedule = duties.schedule();
-            int keep = schedule != null && schedule.target().equals(target) ? schedule.keep() : 0;
+            int keep = duties.keepIn(target);
             start("backup", target, () -> write(target, keep));
         }
     }
@@ -91,7 +104,11 @@ public final class BackupJobs implements AutoCloseable {
     public synchronized BackupProgress progress() {
         BackupProgress job = last.isRunning() ? counters.of(last) : last;
         RunningArchive archive = duties.archive();
-        return job.with(archive == null ? ArchiveProgress.NONE : archive.progress());
+        ArchiveProgress own = archive == null ? ArchiveProgress.NONE : archive.progress();
+        return job.with(
+                own.isOn() || !own.problem().isEmpty()
+                        ? own
+                        : ArchiveProgress.ofStandby(duties.scheduleProblem()));
     }
 
     /// Starts to write a backup.
@@ -128,7 +145,10 @@ public final class BackupJobs implements AutoCloseable {
     }
 
     private String write(TargetAddress target, int keep) throws IOException {
-        BackupCatalog catalog = usable(target);
+        return write(target, usable(target, counters.retries()::around), keep);
+    }
+
+    private String write(TargetAddress target, BackupCatalog catalog, int keep) throws IOException {
         BackupDrafts drafts = DirectoryDrafts.of(catalog);
         try {
             if (!target.isBucket()) {
@@ -139,24 +159,25 @@ public final class BackupJobs implements AutoCloseable {
             LOG.warn("{} was not written: {}", writing, full.getMessage());
         }
         try {
-            String result =
+            BackupWriter.Written written =
                     new BackupWriter(node, counters, archiveIn(target)).write(catalog, drafts);
+            BackupCompletion completion =
+                    new BackupCompletion(host, catalog, ArchiveTiming.DEFAULT);
+            boolean isArchived = completion.awaitArchive(written.backup());
+            String deleted =
+                    completion.keepLatest(
+                            written.backup(), keep, isArchived, _ -> counters.requireWanted());
             noteSuccess();
-            int deleted =
-                    keep == 0
-                            ? 0
-                            : new BackupRetention(catalog, drafts)
-                                    .keepLatest(node.view().cluster(), keep);
-            return result + remarks(target, catalog.keys(), deleted);
+            return written.sentence() + remarks(target, catalog.keys(), deleted);
         } finally {
             Files.deleteIfExists(writing);
         }
     }
 
-    private String remarks(TargetAddress target, Keyring keys, int deleted) {
+    private String remarks(TargetAddress target, Keyring keys, String deleted) {
         BackupSchedule schedule = duties.schedule();
         return (keys.id().isEmpty() ? "" : " It is encrypted with key " + keys.id() + ".")
-                + (deleted == 0 ? "" : " Older backups deleted: " + deleted + ".")
+                + deleted
                 + (schedule == null || !schedule.target().equals(target)
                         ? ""
                         : " The cluster repeats it on its schedule.");
@@ -193,7 +214,7 @@ public final class BackupJobs implements AutoCloseable {
         requireSameKeys(target, duties.archiveTarget());
         BackupSchedule schedule = new BackupSchedule(target, interval, Instant.now(), keep);
         refusing(() -> {
-            schedule.offer(usable(target).root());
+            schedule.offer(usable(target, store -> store).root());
             node.settings().set(ArchiveSettings.SCHEDULE, schedule.setting());
         });
     }
@@ -213,10 +234,13 @@ public final class BackupJobs implements AutoCloseable {
     }
 
     /// Opens a location that this cluster may write, and creates it.
-    private BackupCatalog usable(TargetAddress target) throws IOException {
-        BackupCatalog catalog = BackupCatalog.at(target);
+    private BackupCatalog usable(TargetAddress target, UnaryOperator<ObjectStore> wrapper)
+            throws IOException {
+        BackupCatalog catalog = BackupCatalog.at(target).through(wrapper);
         catalog.requireTarget(node.view().cluster());
         BackupTargets.probe(catalog.root());
+        new LocationClaim(catalog, node.view().cluster())
+                .take(DirectoryDrafts.of(catalog), node.scheduler(), ArchiveTiming.DEFAULT);
         return catalog;
     }
 
@@ -265,31 +289,34 @@ public final class BackupJobs implements AutoCloseable {
     }
 
     private String archived(TargetAddress target, int keep) throws IOException {
-        BackupCatalog catalog = usable(target);
+        BackupCatalog catalog = usable(target, counters.retries()::around);
         // if another node becomes the archive's writer, it sees that the first backup is under way
         try (Closeable _ = target.isBucket() ? () -> {} : DirectoryDrafts.of(catalog).begin()) {
-            duties.startArchive(target);
+            duties.startArchive(target, keep);
             RunningArchive changes = archiveIn(target);
             if (changes == null) {
                 throw new BackupFailed(
                         "the archive of changes could not begin: repeat the command");
             }
             changes.awaitStart();
-            return write(target, keep) + " All later changes are archived.";
+            return write(target, catalog, keep) + " All later changes are archived.";
         }
     }
 
-    /// Ends the archive of changes and the schedule of backups in a directory. What they have
-    /// written can be restored.
+    /// Ends the archive of changes and the schedule of backups in a directory, once all
+    /// acknowledged writes can be restored. Blocks.
     ///
-    /// @throws IllegalArgumentException if there is neither
+    /// @throws IllegalArgumentException if there is neither, or writes would be lost
     /// @throws IOException if the node's directory cannot be written
     public void stopArchive(Path target) throws IOException {
-        stopArchive(TargetAddress.of(target));
+        var _ = stopArchive(TargetAddress.of(target), /* forces= */ false);
     }
 
     /// Like [#stopArchive(Path)] for any location, whatever its key file.
-    public void stopArchive(TargetAddress target) throws IOException {
+    ///
+    /// @param forces whether to end the archive although writes are lost
+    /// @return sentences about what can be restored, each after a space
+    public String stopArchive(TargetAddress target, boolean forces) throws IOException {
         if (ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())) {
             var _ = node.settings().confirm(CONFIRMED);
         }
@@ -308,6 +335,7 @@ public final class BackupJobs implements AutoCloseable {
                                             Objects.toString(duties.archiveTarget(), "none"),
                                             schedule == null ? "none" : schedule.target()));
         }
+        String restorable = isArchived ? drain(forces) : "";
         refusing(() -> {
             if (isScheduled) {
                 node.settings().set(ArchiveSettings.SCHEDULE, "");
@@ -316,6 +344,30 @@ public final class BackupJobs implements AutoCloseable {
                 duties.stopArchive();
             }
         });
+        return restorable;
+    }
+
+    private String drain(boolean forces) {
+        RunningArchive archive = duties.archive();
+        ArchiveDrain.Result result =
+                archive == null ? null : archive.drain(forces ? CANCEL_WAIT : DRAIN_WAIT);
+        if (result == null) {
+            return "";
+        }
+        if (result.obstacle().isEmpty()) {
+            return " All writes up to " + result.moment() + " can be restored.";
+        }
+        String lost =
+                result.moment() == null
+                        ? "the latest writes"
+                        : "the writes after " + result.moment();
+        String cause = result.obstacle().replaceFirst("\\.$", "");
+        if (!forces) {
+            throw new IllegalArgumentException(
+                    "The archive goes on, because %s could not be restored: %s. Remove the cause and repeat the command, or add --force."
+                            .formatted(lost, cause));
+        }
+        return " Warning: %s cannot be restored: %s.".formatted(lost, cause);
     }
 
     /// Leaves the archive and the schedule to other nodes, or to the next start of this one. A
@@ -362,55 +414,31 @@ public final class BackupJobs implements AutoCloseable {
 
     /// Like [#restore(Path, RestorePoint)] for any location.
     public void restore(TargetAddress source, RestorePoint point) {
-        start("restore", source, () -> load(BackupCatalog.at(source), point));
+        start(
+                "restore",
+                source,
+                () -> {
+                    try (Downloads cache = new Downloads(downloads, counters::requireWanted)) {
+                        RequestRetries retries = counters.retries();
+                        return new BackupLoader(node, counters)
+                                .load(
+                                        BackupCatalog.at(source)
+                                                .through(store ->
+                                                        cache.around(retries.around(store))),
+                                        point);
+                    }
+                });
     }
 
-    private String load(BackupCatalog source, RestorePoint point) throws IOException {
-        source.requireOneCluster();
-        StoredBackup backup = source.required().getLast().backup();
-        String skipped =
-                BackupReport.incomplete(source).stream()
-                        .filter(one -> one.toString().compareTo(backup.toString()) > 0)
-                        .map(
-                                " Warning: the later backup %s is incomplete and was not used."
-                                        ::formatted)
-                        .collect(Collectors.joining());
-        BackupLoader loader = new BackupLoader(node, counters);
-        return switch (point) {
-            case RestorePoint.At(Instant moment) -> loader.load(source, moment);
-            case RestorePoint.LastBackup _ -> loader.load(backup) + laterChanges(backup) + skipped;
-            case RestorePoint.Latest _ -> {
-                var _ = backup.listed(); // names a missing key
-                Instant moment = ArchivedMoments.latestAfter(backup);
-                yield moment == null
-                        ? loader.load(backup) + " No later changes are archived." + skipped
-                        : loader.load(new BackupCatalog(backup.files(), backup.keys()), moment)
-                                + skipped;
-            }
-        };
-    }
-
-    private static String laterChanges(StoredBackup backup) {
-        try {
-            Instant moment = ArchivedMoments.latestAfter(backup);
-            return moment == null
-                    ? ""
-                    : " Later changes, up to "
-                            + moment
-                            + ", are archived and were not restored:"
-                            + " `--at latest` restores them, into a cluster without keys.";
-        } catch (BackupFailed | IOException damaged) {
-            return " Later changes were archived and not restored: " + damaged.getMessage() + ".";
-        }
-    }
-
-    /// Ends the backup that this node is writing, which leaves no files.
+    /// Ends the backup that this node is writing, which leaves no files, and waits briefly for
+    /// that.
     ///
     /// @throws IllegalArgumentException if there is none
     public void cancelBackup() {
         if (!cancel("backup")) {
             throw new IllegalArgumentException("No node that has replied is writing a backup.");
         }
+        awaitEnd();
     }
 
     /// Ends the cluster's incomplete restore, whichever node runs it. Blocks.
@@ -431,12 +459,12 @@ public final class BackupJobs implements AutoCloseable {
     private synchronized boolean cancel(String kind) {
         boolean isRunning = last.isRunning() && last.kind().equals(kind);
         if (isRunning) {
-            counters.cancel(true);
+            counters.cancel();
         }
         return isRunning;
     }
 
-    private interface Work {
+    interface Work {
         String run() throws IOException;
     }
 
@@ -447,8 +475,7 @@ public final class BackupJobs implements AutoCloseable {
                             .formatted(last.kind(), last.directory()));
         }
         requireValid(directory);
-        counters.reset();
-        counters.cancel(false);
+        counters.begin();
         last = BackupProgress.begun(kind, directory.toString());
         Thread.ofVirtual().name("quorate-" + kind).start(() -> run(work));
     }
@@ -477,7 +504,7 @@ public final class BackupJobs implements AutoCloseable {
         String state = "done";
         String sentence;
         try {
-            sentence = work.run();
+            sentence = counters.unlessCancelled(work);
         } catch (BackupFailed | WholeState.Failed | RejectedException | UnknownException expected) {
             state = "failed";
             sentence = String.valueOf(expected.getMessage());

@@ -15,7 +15,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Loads a backup into a cluster without keys. Blocks.
@@ -30,10 +32,72 @@ final class BackupLoader {
         groups = new ClusterExport(node);
     }
 
-    /// Loads a backup. Verifies all checksums first.
+    /// Loads a state of a location. Verifies all checksums first.
     ///
     /// @return a sentence with the result
-    String load(StoredBackup source) throws IOException {
+    String load(BackupCatalog source, RestorePoint point) throws IOException {
+        source.requireOneCluster();
+        if (point instanceof RestorePoint.At(Instant moment)) {
+            return load(source, ArchivedMoments.meantBy(source, moment));
+        }
+        StoredBackup backup = ArchivedMoments.latestRelated(source);
+        String lastName = BackupCatalog.NAME.format(backup.described().time());
+        String skipped =
+                BackupReport.incomplete(source).stream()
+                        .filter(one -> one.toString().compareTo(source.root().locate(lastName)) > 0)
+                        .map(
+                                " Warning: the later backup %s is incomplete and was not used."
+                                        ::formatted)
+                        .collect(Collectors.joining());
+        if (point instanceof RestorePoint.LastBackup) {
+            return load(backup) + laterChanges(backup) + skipped;
+        }
+        backup.keys().require(backup.described().keyId(), backup.toString());
+        Instant moment = ArchivedMoments.latestAfter(backup);
+        return (moment == null
+                        ? load(backup) + " No later changes are archived."
+                        : load(source, moment))
+                + skipped;
+    }
+
+    private static String laterChanges(StoredBackup backup) {
+        try {
+            Instant moment = ArchivedMoments.latestAfter(backup);
+            return moment == null
+                    ? ""
+                    : " Later changes, up to "
+                            + moment
+                            + ", are archived and were not restored:"
+                            + " `--at latest` restores them, into a cluster without keys.";
+        } catch (BackupFailed | IOException damaged) {
+            return " Later changes were archived and not restored: " + damaged.getMessage() + ".";
+        }
+    }
+
+    /// A backup that was read back intact.
+    private record Verified(StoredBackup backup, StoredBackup.Content content) {}
+
+    /// If the latest backup before a moment is damaged, an earlier one may lead there too.
+    private Verified baseFor(BackupCatalog directory, Instant moment) throws IOException {
+        List<String> damaged = new ArrayList<>();
+        StoredBackup backup = ArchivedMoments.backupFor(directory, moment, damaged);
+        while (true) {
+            requireEncryption(backup);
+            try {
+                return new Verified(backup, verified(backup));
+            } catch (BackupFailed failed) {
+                counters.requireWanted();
+                damaged.add(backup.described().id());
+                try {
+                    backup = ArchivedMoments.backupFor(directory, moment, damaged);
+                } catch (BackupFailed _) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    private String load(StoredBackup source) throws IOException {
         StoredBackup.Content content = verified(source);
         source.requireVersion(node.version());
         counters.requireWanted();
@@ -67,15 +131,14 @@ final class BackupLoader {
     /// Loads the state of a moment: the latest backup before it, and the changes up to it.
     ///
     /// @param directory with backups and archived changes
-    /// @return a sentence with the result
-    String load(BackupCatalog directory, Instant typed) throws IOException {
-        Instant moment = ArchivedMoments.meantBy(directory, typed);
+    private String load(BackupCatalog directory, Instant moment) throws IOException {
         long untilMicros = ChronoUnit.MICROS.between(Instant.EPOCH, moment);
-        StoredBackup source = ArchivedMoments.backupFor(directory, moment);
+        Verified base = baseFor(directory, moment);
+        StoredBackup source = base.backup();
         if (source.files().parent() instanceof DirectoryStore(Path backups)) {
             ChangeWriter.requireVersion(backups, node.version());
         }
-        StoredBackup.Content content = verified(source);
+        StoredBackup.Content content = base.content();
         source.requireVersion(node.version());
         counters.requireWanted();
         counters.keys(content.keys());
@@ -128,7 +191,7 @@ final class BackupLoader {
                 : users.restoreInto(node.settings(), number);
     }
 
-    private StoredBackup.Content verified(StoredBackup source) throws IOException {
+    private static void requireEncryption(StoredBackup source) throws IOException {
         // otherwise anyone who can write the target could replace an encrypted backup by their own
         if (!source.keys().id().isEmpty() && source.described().keyId().isEmpty()) {
             throw new BackupFailed(
@@ -136,6 +199,11 @@ final class BackupLoader {
                             + " is not encrypted: if you expect that, restore it without"
                             + " --key-file");
         }
+    }
+
+    private StoredBackup.Content verified(StoredBackup source) throws IOException {
+        requireEncryption(source);
+        var _ = source.files().list(); // lets the downloads run ahead
         return source.verified(_ -> counters.requireWanted());
     }
 }

@@ -1,11 +1,14 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.ObjectDrafts;
 import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.node.objects.ObjectStore;
+import dev.quorate.node.objects.RequestRetries;
 import dev.quorate.node.objects.TargetAddress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,18 +36,31 @@ public record BackupReport(
         BackupReport report =
                 new BackupReport(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         try {
-            BackupCatalog directory = BackupCatalog.at(location);
+            BackupCatalog directory =
+                    BackupCatalog.at(location)
+                            .through(
+                                    new RequestRetries(
+                                                    Scheduler.system(),
+                                                    ArchiveTiming.DEFAULT.patience())
+                                            ::around);
             report.addIncomplete(directory);
+            List<String> damaged = new ArrayList<>();
             for (BackupCatalog.Entry one : directory.all()) {
+                int before = report.intact.size();
                 report.verify(one.backup());
+                if (report.intact.size() == before && one.description() != null) {
+                    damaged.add(one.description().id());
+                }
             }
-            report.addSpans(ArchivedMoments.in(directory, report.problems::add));
+            report.addSpans(ArchivedMoments.in(directory, damaged, report.problems::add));
             directory.requireOneCluster();
             if (point instanceof RestorePoint.At(Instant typed)) {
                 Instant moment = ArchivedMoments.meantBy(directory, typed);
                 report.lines.add(
                         "%s needs the backup %s."
-                                .formatted(moment, ArchivedMoments.backupFor(directory, moment)));
+                                .formatted(
+                                        moment,
+                                        ArchivedMoments.backupFor(directory, moment, damaged)));
             }
         } catch (BackupFailed failed) {
             report.problems.add(String.valueOf(failed.getMessage()));

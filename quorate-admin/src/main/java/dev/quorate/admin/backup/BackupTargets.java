@@ -30,7 +30,11 @@ final class BackupTargets {
         String name = ".probe-" + UUID.randomUUID();
         boolean isConditional =
                 root.create(name, Bytes.utf8("first")) && !root.create(name, Bytes.utf8("second"));
-        root.delete(name);
+        try {
+            root.delete(name);
+        } catch (ObjectStore.Refused _) {
+            // only the retention needs that right
+        }
         if (!isConditional) {
             throw new BackupFailed(
                     "The server of %s ignores If-None-Match, so a paused node could overwrite files. Upgrade it, or use a directory."

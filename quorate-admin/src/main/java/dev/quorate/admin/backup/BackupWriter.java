@@ -8,6 +8,7 @@ import dev.quorate.node.archive.BackupDrafts;
 import dev.quorate.node.archive.BackupFiles;
 import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.node.archive.StoredBackup;
+import dev.quorate.node.backup.ArchiveClient;
 import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
@@ -32,6 +33,11 @@ final class BackupWriter {
     private final JobCounters counters;
     private final @Nullable RunningArchive archive;
 
+    /// A complete backup.
+    ///
+    /// @param sentence the result
+    record Written(StoredBackup backup, String sentence) {}
+
     /// @param archive of the changes in the same directory; null for none
     BackupWriter(Quorate node, JobCounters counters, @Nullable RunningArchive archive) {
         this.node = node;
@@ -42,13 +48,11 @@ final class BackupWriter {
 
     /// Writes to a new directory in `parent`. What the latest backup there has, too, is not stored
     /// again.
-    ///
-    /// @return a sentence with the result
-    String write(BackupCatalog parent, BackupDrafts drafts) throws IOException {
+    Written write(BackupCatalog parent, BackupDrafts drafts) throws IOException {
         drafts.deleteAbandoned();
         for (int attempt = 1; ; attempt++) {
             try (BackupDrafts.Draft draft = drafts.begin()) {
-                BackupFiles files = new BackupFiles(draft, parent.keys());
+                BackupFiles files = new BackupFiles(draft, parent.keys(), node.version());
                 List<BackupCatalog.Entry> others = drafts.links() ? parent.all() : List.of();
                 return write(files, !others.isEmpty() && files.reuse(others.getLast().backup()));
             } catch (WholeState.Failed failed) {
@@ -60,12 +64,15 @@ final class BackupWriter {
         }
     }
 
-    private String write(BackupFiles files, boolean reuses) throws IOException {
+    private Written write(BackupFiles files, boolean reuses) throws IOException {
         counters.reset();
         // before the cut: changes may be stored in the backup, too, but none may be missing
         String changes = archive == null ? "" : archive.start();
         counters.requireWanted();
         try (ClusterExport.Cut cut = groups.cut()) {
+            if (!changes.isEmpty()) {
+                files.mark(cut, new ArchiveClient(node));
+            }
             counters.keys(cut.keysStored());
             files.write(SavedUsers.confirmed(node.settings()));
             VShardWorkers.forAll(
@@ -81,15 +88,18 @@ final class BackupWriter {
             if (archive != null) {
                 archive.backedUp(published, changes);
             }
-            return "Backup %s has %s, %s: %s."
-                    .formatted(
-                            HexFormat.of().toHexDigits(cut.number()),
-                            StoredBackup.summary(cut.manifest(), cut.keysRead()),
-                            (reuses
-                                            ? "and %,d bytes that the one before did not have"
-                                            : "in %,d bytes")
-                                    .formatted(files.newBytes()),
-                            published);
+            String sentence =
+                    "Backup %s has %s, %s: %s."
+                            .formatted(
+                                    HexFormat.of().toHexDigits(cut.number()),
+                                    StoredBackup.summary(cut.manifest(), cut.keysRead()),
+                                    (reuses
+                                                    ? "and %,d bytes that the one before did not"
+                                                            + " have"
+                                                    : "in %,d bytes")
+                                            .formatted(files.newBytes()),
+                                    published);
+            return new Written(published, sentence);
         }
     }
 

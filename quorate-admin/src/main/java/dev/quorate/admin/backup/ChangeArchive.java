@@ -172,7 +172,8 @@ final class ChangeArchive implements RunningArchive {
     @Override
     public synchronized ArchiveProgress progress() {
         return isWriter
-                ? ArchiveProgress.of(backups, restorable, isRestorable, bytes, problem)
+                ? ArchiveProgress.of(
+                        backups, isRestorable ? restorable : null, restorable, bytes, problem)
                 : ArchiveProgress.NONE;
     }
 

@@ -2,6 +2,7 @@ package dev.quorate.admin.backup;
 
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.archive.ArchiveDrain;
 import dev.quorate.node.archive.ArchiveHost;
 import dev.quorate.node.archive.ArchivePlan;
 import dev.quorate.node.archive.ArchiveTiming;
@@ -9,13 +10,18 @@ import dev.quorate.node.archive.BackupDriver;
 import dev.quorate.node.archive.BackupSchedule;
 import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +31,7 @@ import org.slf4j.LoggerFactory;
 final class ClusterDuties implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterDuties.class);
     private static final long LOOK_MILLIS = 1_000;
+    private static final Duration LAST_DRAIN = Duration.ofSeconds(3);
 
     private final Quorate node;
     private final ArchiveHost host;
@@ -76,6 +83,24 @@ final class ClusterDuties implements AutoCloseable {
         return BackupSchedule.in(node.settings().all().now());
     }
 
+    /// Why this node cannot take or verify backups; empty if it can, or does not have their
+    /// directory.
+    String scheduleProblem() {
+        return backups.problem();
+    }
+
+    /// How many backups remain in a location after one that the cluster takes; 0 for all.
+    int keepIn(TargetAddress target) {
+        BackupSchedule schedule = schedule();
+        if (schedule != null && schedule.target().equals(target) && schedule.keep() > 0) {
+            return schedule.keep();
+        }
+        String keep = node.settings().all().now().getOrDefault(ArchiveSettings.KEEP, "");
+        return target.equals(archiveTarget()) && keep.matches("\\d{1,9}")
+                ? Integer.parseInt(keep)
+                : 0;
+    }
+
     private boolean hasSegments(ArchivePlan plan) {
         return !plan.id().isEmpty() && ClusterFeature.ARCHIVE_SEGMENTS.isIn(node.version());
     }
@@ -94,7 +119,12 @@ final class ClusterDuties implements AutoCloseable {
     }
 
     /// Begins the archive, or lets the present one create its directory again.
-    void startArchive(TargetAddress target) throws IOException {
+    ///
+    /// @param keep for the archive's own backups; 0 leaves that as it is
+    void startArchive(TargetAddress target, int keep) throws IOException {
+        if (keep > 0 && ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())) {
+            node.settings().set(ArchiveSettings.KEEP, Integer.toString(keep));
+        }
         synchronized (changing) {
             RunningArchive present = archive;
             if (ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version()) && plan() == null) {
@@ -137,6 +167,14 @@ final class ClusterDuties implements AutoCloseable {
             endArchive();
             if (isShared) {
                 host.groups().endRecordings();
+                Stream.of(
+                                ArchiveSettings.KEEP,
+                                ArchiveSettings.RESTORABLE,
+                                ArchiveSettings.RISK,
+                                ArchiveSettings.HOLES)
+                        .filter(name ->
+                                !node.settings().all().now().getOrDefault(name, "").isEmpty())
+                        .forEach(name -> host.publish(name, ""));
             }
         }
     }
@@ -199,11 +237,48 @@ final class ClusterDuties implements AutoCloseable {
         }
     }
 
+    /// The whole cluster may be stopping. Otherwise the next writer continues without a loss.
+    private static void drainBriefly(RunningArchive own) {
+        ArchiveDrain.Result result =
+                CompletableFuture.supplyAsync(
+                                () -> Optional.ofNullable(own.drain(LAST_DRAIN)),
+                                task ->
+                                        Thread.ofVirtual()
+                                                .name("quorate-archive-drain")
+                                                .start(task))
+                        .completeOnTimeout(
+                                Optional.of(
+                                        new ArchiveDrain.Result(0, "the cluster does not reply")),
+                                LAST_DRAIN.toMillis() + 500,
+                                TimeUnit.MILLISECONDS)
+                        .exceptionally(failure ->
+                                Optional.of(new ArchiveDrain.Result(0, failure.toString())))
+                        .join()
+                        .orElse(null);
+        if (result != null && result.obstacle().isEmpty()) {
+            LOG.info(
+                    "The archive in {} has all writes up to {}",
+                    own.plan().target(),
+                    result.moment());
+        } else if (result != null) {
+            LOG.warn(
+                    "The writes after {} are not in the archive in {} yet, but on the nodes' disks:"
+                            + " {}",
+                    Objects.toString(result.moment(), own.progress().until()),
+                    own.plan().target(),
+                    PrintableText.line(result.obstacle()));
+        }
+    }
+
     /// Leaves the jobs to other nodes, or to the next start.
     @Override
     public void close() {
         closing.countDown();
         backups.close();
+        RunningArchive own = archive;
+        if (own != null && own.progress().isOn()) {
+            drainBriefly(own);
+        }
         synchronized (changing) {
             endArchive();
         }

@@ -3,15 +3,18 @@ package dev.quorate.admin.backup;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.archive.BackupDescription;
 import dev.quorate.node.archive.BackupDrafts;
 import dev.quorate.node.archive.ObjectDrafts;
 import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.objects.DirectoryStore;
+import dev.quorate.node.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 
 /// Backups in a directory, where a rename hides them while they are incomplete: see
 /// [UnfinishedBackup].
@@ -50,6 +53,20 @@ record DirectoryDrafts(Path directory) implements BackupDrafts {
 
     @Override
     public void delete(StoredBackup backup) throws IOException {
+        List<ObjectStore.Listed> files = backup.files().list();
+        if (!files.stream()
+                .allMatch(file ->
+                        StoredBackup.isOwnFile(file.name())
+                                || file.name().equals(UnfinishedBackup.LOCK))) {
+            // the folder stays for the files of others
+            backup.files().delete(BackupDescription.FILE);
+            for (ObjectStore.Listed file : files) {
+                if (StoredBackup.isOwnFile(file.name())) {
+                    backup.files().delete(file.name());
+                }
+            }
+            return;
+        }
         // after a kill, what is left has a temporary name
         try (UnfinishedBackup trash = UnfinishedBackup.begin(directory)) {
             Files.move(

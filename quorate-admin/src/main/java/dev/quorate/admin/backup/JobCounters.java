@@ -1,7 +1,12 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.objects.RequestRetries;
 import dev.quorate.types.Bytes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,15 +18,44 @@ final class JobCounters {
     private volatile long keys;
     private volatile boolean isCancelled;
 
-    /// Makes the job fail at its next progress, or lets a new one run.
-    void cancel(boolean cancelled) {
-        isCancelled = cancelled;
+    private volatile RequestRetries retries = newRetries();
+
+    private static RequestRetries newRetries() {
+        return new RequestRetries(Scheduler.system(), ArchiveTiming.DEFAULT.patience());
+    }
+
+    /// Another job begins.
+    void begin() {
+        reset();
+        isCancelled = false;
+        retries = newRetries();
+    }
+
+    /// For the job's requests to a bucket.
+    RequestRetries retries() {
+        return retries;
+    }
+
+    /// Makes the job fail at its next progress, and ends its requests.
+    void cancel() {
+        isCancelled = true;
+        retries.cancel();
     }
 
     /// Fails if the job was cancelled.
     void requireWanted() {
         if (isCancelled) {
-            throw new BackupFailed("it was cancelled by an operator");
+            throw new BackupFailed.Cancelled();
+        }
+    }
+
+    /// Runs the job. A request that was cancelled is not the cause of its failure.
+    String unlessCancelled(BackupJobs.Work job) throws IOException {
+        try {
+            return job.run();
+        } catch (IOException | UncheckedIOException failed) {
+            requireWanted();
+            throw failed;
         }
     }
 

@@ -25,6 +25,12 @@ final class LaterChanges implements AutoCloseable {
     private @Nullable SegmentReader segments;
     private @Nullable ChangePosition filesEnd;
     private @Nullable String damage;
+    private boolean isUnrelated;
+
+    /// The segment whose parts follow, and the next of them.
+    private @Nullable ArchiveSegment overflowing;
+
+    private int part;
     private long untilMicros;
 
     private LaterChanges(StoredBackup backup, BackupDescription description) {
@@ -41,9 +47,7 @@ final class LaterChanges implements AutoCloseable {
         LaterChanges changes = new LaterChanges(backup, description);
         ChangePosition start = ChangePosition.of(description.changes());
         if (description.position().isPresent()) {
-            changes.segments =
-                    new SegmentReader(
-                            changes.folder, description.position().getAsLong(), changes.isPlain);
+            changes.segments = SegmentReader.after(description, changes.folder);
         } else if (start != null
                 && backup.files().parent() instanceof DirectoryStore(Path directory)
                 && Files.exists(ChangePosition.directory(directory))) {
@@ -92,15 +96,28 @@ final class LaterChanges implements AutoCloseable {
 
     private void readSegment(SegmentReader in) throws IOException {
         try {
-            ArchiveSegment segment = in.next();
+            ArchiveSegment segment = overflowing;
             if (segment != null) {
+                frames.add(new ChangeReader.Frame(folder.parts().read(segment, part++), 0, null));
+            } else {
+                segment = in.next();
+                if (segment == null) {
+                    return;
+                }
                 segment.users()
                         .forEach(users -> frames.add(new ChangeReader.Frame(List.of(), 0, users)));
                 frames.add(new ChangeReader.Frame(segment.changes(), 0, null));
+                part = 0;
+            }
+            overflowing = part < segment.overflow().parts() ? segment.outline() : null;
+            if (overflowing == null) {
                 frames.add(new ChangeReader.Frame(List.of(), segment.header().untilMicros(), null));
             }
+        } catch (BackupFailed.Cancelled cancelled) {
+            throw cancelled;
         } catch (SegmentReader.Missing missing) {
-            damage = missing.isGap() ? null : missing.getMessage();
+            damage = missing.isDamage() ? missing.getMessage() : null;
+            isUnrelated = missing.kind() == SegmentReader.Missing.Kind.UNRELATED;
         } catch (Keyring.WrongKey missing) {
             // after a backup without encryption, only the gap before another archive is encrypted
             damage = isPlain ? null : missing.getMessage();
@@ -113,18 +130,25 @@ final class LaterChanges implements AutoCloseable {
     ///
     /// @param enoughMicros reads no further than necessary to see that they reach this time
     long skipTo(long enoughMicros) throws IOException {
-        while (untilMicros < enoughMicros && next() != null) {
+        while ((untilMicros < enoughMicros || !isConfirmed()) && next() != null) {
             // `next` counts the time
         }
-        return untilMicros;
+        return isConfirmed() ? untilMicros : 0;
     }
 
-    /// Whether what was read includes the start of another backup's changes.
+    private boolean isConfirmed() {
+        return segments == null || segments.isConfirmed();
+    }
+
+    /// Whether the changes have shown that the backup is of another history.
+    boolean isUnrelated() {
+        return isUnrelated;
+    }
+
+    /// Whether what was read includes the start of another backup's files of changes.
     boolean hasReached(BackupDescription other) {
         ChangePosition start = ChangePosition.of(other.changes());
-        return start == null
-                ? other.position().orElse(Long.MAX_VALUE) <= untilMicros
-                : filesEnd != null && start.isReachedBy(filesEnd);
+        return start != null && filesEnd != null && start.isReachedBy(filesEnd);
     }
 
     /// Why [#next] has returned null before the end or a gap; null if it has not.

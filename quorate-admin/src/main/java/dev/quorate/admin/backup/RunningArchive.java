@@ -1,12 +1,14 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.archive.ArchiveDrain;
 import dev.quorate.node.archive.ArchivePlan;
 import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.BackupFailed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// One node's part in an archive of changes, until it is closed. Thread-safe.
 interface RunningArchive extends AutoCloseable {
@@ -36,6 +38,11 @@ interface RunningArchive extends AutoCloseable {
     void backedUp(StoredBackup complete, String start);
 
     ArchiveProgress progress();
+
+    /// See [ArchiveDrain]; null for an archive before cluster version 5.
+    default ArchiveDrain.@Nullable Result drain(Duration limit) {
+        return null;
+    }
 
     /// Waits until changes are recorded.
     ///

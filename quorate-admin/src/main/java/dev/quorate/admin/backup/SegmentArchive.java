@@ -3,6 +3,7 @@ package dev.quorate.admin.backup;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.WholeState;
+import dev.quorate.node.archive.ArchiveDrain;
 import dev.quorate.node.archive.ArchiveDriver;
 import dev.quorate.node.archive.ArchiveHost;
 import dev.quorate.node.archive.ArchivePlan;
@@ -17,6 +18,7 @@ import dev.quorate.node.backup.ReplicaFollower;
 import dev.quorate.node.coordination.Subscription;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -156,14 +158,28 @@ final class SegmentArchive implements RunningArchive {
         ArchiveStatus status = driver.status();
         if (!status.isWriter()) {
             reached = Instant.now();
-            return ArchiveProgress.NONE;
+            return ArchiveProgress.ofStandby(status.problem());
         }
         boolean isRestorable = status.untilMicros() > 0;
         if (isRestorable) {
-            reached = Instant.EPOCH.plus(status.untilMicros(), ChronoUnit.MICROS);
+            reached = Instant.EPOCH.plus(status.completeMicros(), ChronoUnit.MICROS);
         }
         return ArchiveProgress.of(
-                plan.target(), reached, isRestorable, driver.storedBytes(), status.problem());
+                plan.target(),
+                isRestorable ? Instant.EPOCH.plus(status.untilMicros(), ChronoUnit.MICROS) : null,
+                reached,
+                driver.storedBytes(),
+                status.problem());
+    }
+
+    @Override
+    public ArchiveDrain.Result drain(Duration limit) {
+        ArchiveDrain.Result result =
+                new ArchiveDrain(host, plan, ArchiveTiming.DEFAULT).await(limit);
+        ArchiveStatus status = driver.status();
+        return result.obstacle().isEmpty() || status.problem().isEmpty()
+                ? result
+                : new ArchiveDrain.Result(result.untilMicros(), status.problem());
     }
 
     @Override

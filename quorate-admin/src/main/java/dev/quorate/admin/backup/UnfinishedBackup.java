@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// a killed process, whichever node that was.
 final class UnfinishedBackup implements BackupDrafts.Draft {
     private static final Logger LOG = LoggerFactory.getLogger(UnfinishedBackup.class);
-    private static final String LOCK = "lock";
+    static final String LOCK = "lock";
     private static final int ATTEMPTS = 3;
 
     private final Path parent;

@@ -143,7 +143,18 @@ public final class AdminRequests {
             @Doc("A duration such as `6h`: the cluster repeats the backup at this interval.")
                     @Nullable String every,
             @Doc("Absolute path of the file with the keys that encrypt, on the nodes' machines.")
-                    @Nullable String keyFile) {
+                    @Nullable String keyFile,
+            @Doc("Ends an archive although acknowledged writes are not in it.")
+                    @Nullable Boolean force) {
+        /// A target without `force`.
+        public BackupTarget(
+                @Nullable String directory,
+                @Nullable Integer keep,
+                @Nullable String every,
+                @Nullable String keyFile) {
+            this(directory, keep, every, keyFile, null);
+        }
+
         /// A target without retention or schedule.
         public BackupTarget(@Nullable String directory) {
             this(directory, null, null, null);

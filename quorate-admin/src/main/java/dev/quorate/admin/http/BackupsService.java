@@ -22,7 +22,8 @@ public final class BackupsService implements HttpService {
         AdminApi.BACKUPS.serve(rules, () -> jobs.progress());
         AdminApi.BACKUP_TAKE.serve(rules, (_, body) -> take(body, jobs::backup));
         AdminApi.ARCHIVE_START.serve(rules, (_, body) -> take(body, jobs::archive));
-        AdminApi.ARCHIVE_STOP.serve(rules, (_, body) -> stop(body.address()));
+        AdminApi.ARCHIVE_STOP.serve(
+                rules, (_, body) -> stop(body.address(), Boolean.TRUE.equals(body.force())));
         AdminApi.BACKUP_CANCEL.serve(rules, (_, _) -> cancelBackup());
         AdminApi.RESTORE.serve(rules, (_, body) -> restore(body));
         AdminApi.RESTORE_CANCEL.serve(rules, (_, _) -> cancelRestore());
@@ -62,13 +63,13 @@ public final class BackupsService implements HttpService {
                         + " FLUSHALL removes them.");
     }
 
-    private Done stop(TargetAddress directory) throws IOException {
-
-        jobs.stopArchive(directory);
+    private Done stop(TargetAddress directory, boolean forces) throws IOException {
+        String restorable = jobs.stopArchive(directory, forces);
         return new Done(
                 "Changes are not archived any more, and no backups are scheduled: "
                         + directory
-                        + ".");
+                        + "."
+                        + restorable);
     }
 
     private static Done start(TargetAddress directory, Job job, String kind) throws IOException {

@@ -3,8 +3,11 @@ package dev.quorate.admin.http;
 import dev.quorate.admin.backup.BackupProgress;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.BackupVerification;
+import dev.quorate.metadata.RestorableRange;
 import dev.quorate.node.Quorate;
 import dev.quorate.types.NodeId;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +23,7 @@ public final class ClusterBackupsService implements HttpService {
     /// @param lastVerified the same for the last one that was read back intact
     /// @param scheduleInterval in ISO 8601
     /// @param unanswered nodes whose jobs are not known
+    /// @param restorable the moments that can be restored from the archive, by its last check
     public record ClusterBackups(
             String lastBackup,
             String lastVerified,
@@ -27,7 +31,22 @@ public final class ClusterBackupsService implements HttpService {
             String scheduleInterval,
             String archiveDirectory,
             List<NodeJob> nodes,
-            List<Long> unanswered) {}
+            List<Long> unanswered,
+            List<Moments> restorable) {}
+
+    /// A range of moments, in ISO 8601.
+    ///
+    /// @param until empty if the range grows with the archive
+    public record Moments(String from, String until) {
+        static Moments of(RestorableRange range) {
+            return new Moments(
+                    time(range.fromMicros()), range.isOpen() ? "" : time(range.untilMicros()));
+        }
+
+        private static String time(long micros) {
+            return Instant.EPOCH.plus(micros, ChronoUnit.MICROS).toString();
+        }
+    }
 
     /// The last backup or restore of a node.
     public record NodeJob(long node, BackupProgress job) {}
@@ -54,7 +73,8 @@ public final class ClusterBackupsService implements HttpService {
                 jobs.entrySet().stream()
                         .map(one -> new NodeJob(one.getKey().value(), one.getValue()))
                         .toList(),
-                members.stream().filter(id -> !jobs.containsKey(id)).map(NodeId::value).toList());
+                members.stream().filter(id -> !jobs.containsKey(id)).map(NodeId::value).toList(),
+                RestorableRange.in(node.settings().all().now()).stream().map(Moments::of).toList());
     }
 
     private String line(String setting, int index) {

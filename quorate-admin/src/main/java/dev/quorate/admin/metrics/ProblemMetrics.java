@@ -4,6 +4,7 @@ import dev.quorate.admin.metrics.Metric.Kind;
 import dev.quorate.admin.metrics.Metric.Sample;
 import dev.quorate.metadata.BackupVerification;
 import dev.quorate.metadata.MetadataQuota;
+import dev.quorate.metadata.RestorableRange;
 import dev.quorate.node.health.Problem;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +65,17 @@ final class ProblemMetrics {
                                             .limit(1)
                                             .flatMap(own -> own.host().certificates().stream())
                                             .map(one -> Sample.of(one.endSeconds(), one.name()))
+                                            .toList()),
+                    new Metric(
+                            "quorate_archive_restorable_since_timestamp_seconds",
+                            Kind.GAUGE,
+                            List.of(),
+                            "Every moment from this Unix time to the end of the archive can be"
+                                    + " restored; absent if its end cannot.",
+                            from ->
+                                    RestorableRange.in(from.metadata().settings()).stream()
+                                            .filter(RestorableRange::isOpen)
+                                            .map(range -> Sample.of(range.fromMicros() / 1_000_000))
                                             .toList()),
                     new Metric(
                             "quorate_backup_last_success_timestamp_seconds",

@@ -127,14 +127,14 @@ class ChangeArchiveTest {
         assertThat(report(backups, new RestorePoint.At(first)).problems()).isEmpty();
         assertThat(report(backups, new RestorePoint.At(gap)).problems()).hasSize(1);
         for (Instant other : List.of(first.minusSeconds(99), gap, third.plusSeconds(99))) {
-            assertThatThrownBy(() -> ArchivedMoments.backupFor(catalog(backups), other))
+            assertThatThrownBy(() -> ArchivedMoments.backupFor(catalog(backups), other, List.of()))
                     .hasMessage(
                             "%s cannot be restored: choose a moment from %s, or %s"
                                     .formatted(other, spans.getFirst(), spans.getLast()));
         }
         for (ArchivedMoments.Span span : spans) {
-            ArchivedMoments.backupFor(catalog(backups), span.from());
-            ArchivedMoments.backupFor(catalog(backups), span.to());
+            ArchivedMoments.backupFor(catalog(backups), span.from(), List.of());
+            ArchivedMoments.backupFor(catalog(backups), span.to(), List.of());
         }
         // as in the name of the first backup
         Instant named = spans.getFirst().from().truncatedTo(ChronoUnit.SECONDS);
@@ -205,7 +205,8 @@ class ChangeArchiveTest {
                     Files.delete(file);
                 }
             }
-            assertThatThrownBy(() -> ArchivedMoments.backupFor(catalog(backups), Instant.now()))
+            assertThatThrownBy(() ->
+                            ArchivedMoments.backupFor(catalog(backups), Instant.now(), List.of()))
                     .hasMessageContaining("no archived changes that can be read");
             assertThat(ArchivedMoments.in(backup)).isEmpty();
             Files.move(backups, directory.resolve("unmounted"));
@@ -539,5 +540,32 @@ class ChangeArchiveTest {
 
     private static VShardId vshard(Bytes key) {
         return KeySlot.vshardOf(key.toByteArray());
+    }
+
+    /// Rule A6, with the files of others in a directory.
+    @Test
+    void theRetentionSparesRenamedBackupsAndForeignFiles() throws Exception {
+        Path backups = directory.resolve("backups");
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
+                Quorate node = Quorate.startSingle(directory.resolve("node"), machines);
+                BackupJobs jobs = new BackupJobs(node, _ -> null, directory)) {
+            List<Path> taken = new ArrayList<>();
+            for (String value : List.of("renamed", "annotated", "latest")) {
+                set(node, KEY, value);
+                jobs.backup(TargetAddress.of(backups), 1);
+                assertThat(ended(jobs).state()).isEqualTo("done");
+                Path latest = Path.of(catalog(backups).all().getLast().backup().toString());
+                taken.add(
+                        switch (value) {
+                            case "renamed" -> Files.move(latest, backups.resolve("before-upgrade"));
+                            case "annotated" -> Files.createFile(latest.resolve("notes.txt"));
+                            default -> latest;
+                        });
+            }
+            assertThat(taken).allMatch(Files::exists);
+            assertThat(report(backups, new RestorePoint.LastBackup()))
+                    .returns(List.of(), BackupReport::problems)
+                    .returns(2, report -> report.intact().size());
+        }
     }
 }

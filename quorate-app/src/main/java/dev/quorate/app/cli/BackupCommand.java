@@ -85,13 +85,21 @@ public final class BackupCommand implements Callable<Integer> {
             names = "--keep",
             paramLabel = "N",
             description =
-                    "After each successful backup, deletes all but the latest N in DIRECTORY.")
+                    "After each backup, reads it back and deletes all but the latest N in"
+                            + " DIRECTORY. Renamed backups stay.")
     private @Nullable Integer keep;
 
     @Option(
             names = "--stop",
-            description = "Ends the archive of changes and the schedule; takes no backup.")
+            description =
+                    "Ends the archive of changes and the schedule; takes no backup. Waits until all"
+                            + " acknowledged writes can be restored, and fails otherwise.")
     private boolean stops;
+
+    @Option(
+            names = "--force",
+            description = "With --stop: ends the archive although writes are not in it.")
+    private boolean forces;
 
     @Override
     public Integer call() {
@@ -99,6 +107,9 @@ public final class BackupCommand implements Callable<Integer> {
             return cancel(options, AdminApi.BACKUP_CANCEL);
         }
         requireDirectory(spec);
+        if (forces && !stops) {
+            throw new ParameterException(spec.commandLine(), "--force needs --stop.");
+        }
         TargetAddress address = address(spec, target, keyFile);
         String path = address.location();
         BackupTarget body =
@@ -106,7 +117,8 @@ public final class BackupCommand implements Callable<Integer> {
                         path,
                         keep,
                         every == null ? null : every.toString(),
-                        keyFile == null ? null : address.keyFile());
+                        keyFile == null ? null : address.keyFile(),
+                        forces ? true : null);
         if (stops) {
 
             Done done =

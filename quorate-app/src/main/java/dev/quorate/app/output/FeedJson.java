@@ -2,12 +2,14 @@ package dev.quorate.app.output;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import dev.quorate.changes.FeedBytes;
 import dev.quorate.changes.FeedChange;
 import dev.quorate.changes.FeedTransaction;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.util.Objects;
 
 /// A transaction of the change feed as one line of JSON in ASCII. Bytes that are not UTF-8 become
 /// `{"base64": …}`.
@@ -25,6 +27,9 @@ public final class FeedJson {
             out.writeStringField("position", transaction.position());
             out.writeStringField("time", transaction.time().toString());
             out.writeBooleanField("snapshot", transaction.isSnapshot());
+            if (transaction.isPartial()) {
+                out.writeBooleanField("partial", true);
+            }
             out.writeArrayFieldStart("changes");
             for (FeedChange change : transaction.changes()) {
                 write(change, out);
@@ -77,6 +82,16 @@ public final class FeedJson {
             out.writeEndArray();
         }
         out.writeEndArray();
+        if (part.elements().stream().anyMatch(element -> element.key() != null)) {
+            out.writeArrayFieldStart("keys");
+            for (FeedChange.Element element : part.elements()) {
+                try (JsonParser key = JSON.createParser(Objects.toString(element.key(), "null"))) {
+                    key.nextToken();
+                    out.copyCurrentStructure(key);
+                }
+            }
+            out.writeEndArray();
+        }
         out.writeEndObject();
     }
 

@@ -155,7 +155,11 @@ public final class HostedEntities implements EntityHost, QueryProvider {
             if (store != null) {
                 return store.versionOf(command);
             }
-            return RowWrites.body(command) == null && ArchiveTick.in(command) == null
+            ArchiveTick tick = ArchiveTick.in(command);
+            if (tick != null) {
+                return Math.max(tick.version(), ClusterFeature.ENTITIES.since());
+            }
+            return RowWrites.body(command) == null
                     ? UNKNOWN_VERSION
                     : ClusterFeature.ENTITIES.since();
         }

@@ -16,7 +16,6 @@ import dev.quorate.listener.request.RequestSize;
 import dev.quorate.listener.request.StreamReading;
 import dev.quorate.listener.resp.Decimal;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
@@ -63,9 +62,8 @@ public final class DataRequests {
     /// Lowest cluster version in which a write may be logged, or [WriteCodec#UNKNOWN] if this build
     /// lacks its encoding or one of its commands.
     public static int versionOf(Bytes write) {
-        return ArchiveTick.in(write) == null
-                ? CommandCatalog.STORE.versionOf(write)
-                : ClusterFeature.CLUSTER_ARCHIVE.since();
+        ArchiveTick tick = ArchiveTick.in(write);
+        return tick == null ? CommandCatalog.STORE.versionOf(write) : tick.version();
     }
 
     /// Translates a request whose number of arguments is valid.

@@ -195,9 +195,7 @@ class FeedOfRowsTest {
                     if (method.getName().equals("write")) {
                         long applied =
                                 Status.decode(stored.get(new Rows(group, 0).status())).index();
-                        assertThat(
-                                        new StoredRecording(stored, group)
-                                                .load(applied, new TreeMap<>()))
+                        assertThat(new StoredRecording(stored, group).load(applied))
                                 .as("entry %d", applied)
                                 .isNotNull();
                         recorded.add(applied);

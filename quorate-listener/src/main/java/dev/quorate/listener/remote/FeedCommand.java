@@ -23,9 +23,12 @@ final class FeedCommand {
         String position = arguments.text("the position");
         FeedFilter chosen = FeedFilter.EVERYTHING;
         Duration limit = RemoteArguments.TIMEOUT;
+        boolean wantsKeys = false;
         while (arguments.hasMore()) {
-            String option = arguments.option("KEYS", "ENTITIES", "TIMEOUT");
-            if (option.equals("TIMEOUT")) {
+            String option = arguments.option("KEYS", "ENTITIES", "TIMEOUT", "JSONKEYS");
+            if (option.equals("JSONKEYS")) {
+                wantsKeys = true;
+            } else if (option.equals("TIMEOUT")) {
                 limit = arguments.timeout(0);
             } else if (chosen.equals(FeedFilter.EVERYTHING)) {
                 chosen =
@@ -39,6 +42,7 @@ final class FeedCommand {
         }
         FeedFilter filter = chosen;
         Duration wait = limit;
+        boolean hasKeys = wantsKeys;
         if (filter.scope() == FeedFilter.Scope.KEYS && !caller.mayFollowKeys()) {
             throw new RemoteError(
                     RemoteError.Code.NOPERM,
@@ -55,25 +59,25 @@ final class FeedCommand {
                                         change ->
                                                 filter.accepts(change) && caller.mayFollow(change),
                                         wait),
-                                FeedCommand::page));
+                                page -> page(page, hasKeys)));
     }
 
-    private static Reply page(FeedPage page) {
+    private static Reply page(FeedPage page, boolean hasKeys) {
         return Reply.list(
                 Reply.text(page.position()),
                 RemoteReplies.flag(page.isLatest()),
-                all(page.transactions(), FeedCommand::transaction));
+                all(page.transactions(), one -> transaction(one, hasKeys)));
     }
 
-    private static Reply transaction(FeedTransaction one) {
+    private static Reply transaction(FeedTransaction one, boolean hasKeys) {
         return Reply.list(
                 Reply.text(one.position()),
                 micros(one.time()),
                 RemoteReplies.flag(one.isSnapshot()),
-                all(one.changes(), FeedCommand::change));
+                all(one.changes(), change -> change(change, hasKeys)));
     }
 
-    private static Reply change(FeedChange one) {
+    private static Reply change(FeedChange one, boolean hasKeys) {
         return Reply.list(
                 Reply.text(one.entity()),
                 new Reply.Int(one.database()),
@@ -81,20 +85,23 @@ final class FeedCommand {
                 Reply.text(one.type()),
                 one.value() == null ? Reply.NIL : bulk(one.value()),
                 one.expires() == null ? Reply.NIL : micros(one.expires()),
-                all(one.parts(), FeedCommand::part));
+                all(one.parts(), part -> part(part, hasKeys)));
     }
 
-    private static Reply part(FeedChange.Part one) {
+    private static Reply part(FeedChange.Part one, boolean hasKeys) {
         return Reply.list(
                 Reply.text(one.name()),
                 Reply.text(one.id()),
                 new Reply.Int(one.size()),
-                all(
-                        one.elements(),
-                        element ->
-                                Reply.list(
-                                        bulk(element.name()),
-                                        all(element.values(), FeedCommand::bulk))));
+                all(one.elements(), element -> element(element, hasKeys)));
+    }
+
+    private static Reply element(FeedChange.Element one, boolean hasKeys) {
+        Reply values = all(one.values(), FeedCommand::bulk);
+        String key = one.key();
+        return hasKeys && key != null
+                ? Reply.list(bulk(one.name()), values, Reply.text(key))
+                : Reply.list(bulk(one.name()), values);
     }
 
     private static <T> Reply all(List<T> items, Function<T, Reply> encode) {

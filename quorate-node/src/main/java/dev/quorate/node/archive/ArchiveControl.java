@@ -1,15 +1,15 @@
 package dev.quorate.node.archive;
 
-import dev.quorate.metadata.ArchiveHole;
+import dev.quorate.backup.ArchiveHeartbeat;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.backup.ChangeSource;
+import dev.quorate.node.backup.LogAnchor;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what one node does for the cluster's archive: whether it writes, when it takes over,
@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// - **A3** A segment is written only if the archive was still wanted after its changes were read.
 /// - **A4** After lost changes, a gap is written only once no group can write an earlier time.
 /// - **A5** A gap is reported until no backup precedes it, and is followed by a backup.
+///
+/// From cluster version 6 on, the writer stores ever fewer segments while nothing changes, and the
+/// other nodes watch its [ArchiveHeartbeat] instead of the location.
 final class ArchiveControl {
     /// More gaps are joined, so that they fit into a setting.
     private static final int GAPS_MAX = 16;
@@ -44,13 +47,17 @@ final class ArchiveControl {
     /// @param rank how many running nodes have a lower id
     /// @param isWanted whether the settings still name this archive
     /// @param lineage see `ArchiveSettings.lineage`
+    /// @param cluster its id
+    /// @param hasHeartbeats whether the cluster version has them
     record Facts(
             long nanos,
             long micros,
             int rank,
             boolean isWanted,
             String lineage,
-            Map<String, String> settings) {}
+            Map<String, String> settings,
+            String cluster,
+            boolean hasHeartbeats) {}
 
     /// The result of an effect.
     sealed interface Input {
@@ -78,7 +85,15 @@ final class ArchiveControl {
         /// Another node has written the segment first.
         record Superseded() implements Input {}
 
-        record Surveyed(BackupSurvey survey) implements Input {}
+        record Heard(ArchiveHeartbeat heartbeat) implements Input {}
+
+        /// The end of a check.
+        ///
+        /// @param survey null if it has failed
+        /// @param problem why it or the retention has failed; empty if neither has
+        /// @param inputs those of its effect
+        record Surveyed(@Nullable BackupSurvey survey, String problem, List<Object> inputs)
+                implements Input {}
 
         /// The target has failed. A segment may have been stored, or may still be.
         record Failed(String cause) implements Input {}
@@ -96,15 +111,25 @@ final class ArchiveControl {
         /// Reads changes from now on with a new follower.
         ///
         /// @param afterMicros 0 for the present
-        record Follow(String lineage, long afterMicros) implements Effect {}
+        record Follow(String lineage, long afterMicros, List<LogAnchor> anchors)
+                implements Effect {}
 
         record Unfollow() implements Effect {}
 
         record ReadRound(long archivedMicros) implements Effect {}
 
-        record Store(ArchiveSegment segment) implements Effect {}
+        /// Stores a segment, and sends a heartbeat.
+        ///
+        /// @param hasOverflow whether the follower has further changes for it
+        record Store(ArchiveSegment segment, boolean hasOverflow) implements Effect {}
 
-        record Survey() implements Effect {}
+        record SendHeartbeat(ArchiveSegment.Header head) implements Effect {}
+
+        /// Reads the heartbeat.
+        record Listen() implements Effect {}
+
+        /// Begins a check in the background, unless one runs. Its result follows a later sleep.
+        record Survey(long headMicros, List<Object> inputs) implements Effect {}
 
         record Publish(String setting, String value) implements Effect {}
 
@@ -131,8 +156,14 @@ final class ArchiveControl {
     private String problem = "";
     private boolean isRestorable;
     private long keepAtNanos;
-    private @Nullable Long backupAtNanos;
-    private @Nullable Long maintainAtNanos;
+    private final ArchiveUpkeep upkeep;
+    private long heardMicros;
+
+    /// Whether the head was read since the last new heartbeat.
+    private boolean isHeadCurrent = true;
+
+    /// When a node that does not write makes sure again that it could.
+    private long lookAtNanos;
 
     /// The state of a node that tries to continue the archive.
     private static final class Writing {
@@ -143,9 +174,15 @@ final class ArchiveControl {
         @Nullable String gap;
 
         @Nullable Stored stored;
-        @Nullable BackupSurvey survey;
-        long surveyAtNanos;
-        String surveyedBackup = "";
+
+        /// When the last segment was stored, and the last one with changes; null before the first.
+        @Nullable Long storedNanos;
+
+        long changedNanos;
+
+        /// No change up to this time is missing in the archive.
+        long completeMicros;
+
         boolean hasBacklog;
 
         Writing(String lineage, @Nullable String gap) {
@@ -155,7 +192,8 @@ final class ArchiveControl {
     }
 
     /// A segment on its way to the target.
-    private record Stored(ArchiveSegment.Header header, List<GroupId> drained) {}
+    private record Stored(
+            ArchiveSegment.Header header, List<GroupId> drained, boolean hasChanges) {}
 
     /// @param isStarter whether this node was asked to begin the archive
     ArchiveControl(String id, NodeId self, boolean isStarter, ArchiveTiming timing, long nowNanos) {
@@ -165,12 +203,18 @@ final class ArchiveControl {
         isResponsible = isStarter;
         progressNanos = nowNanos;
         keepAtNanos = nowNanos;
+        lookAtNanos = nowNanos;
+        upkeep = new ArchiveUpkeep(timing, nowNanos);
     }
 
     /// The state for reports.
     ArchiveStatus status() {
+        long untilMicros = isRestorable && head != null ? head.untilMicros() : 0;
         return new ArchiveStatus(
-                isResponsible, isRestorable && head != null ? head.untilMicros() : 0, problem);
+                isResponsible,
+                untilMicros,
+                Math.max(untilMicros, writing == null ? 0 : writing.completeMicros),
+                problem);
     }
 
     List<Effect> step(Input input, Facts facts) {
@@ -179,7 +223,12 @@ final class ArchiveControl {
         }
         return switch (input) {
             case Input.Woken _ -> woken(facts);
-            case Input.Elsewhere _ -> standBy(patienceNanos(facts));
+            case Input.Elsewhere _ -> {
+                problem = isResponsible ? problem : "";
+                lookAtNanos = facts.nanos() + timing.restNanos(facts.rank());
+                yield standBy(patienceNanos(facts));
+            }
+            case Input.Heard(ArchiveHeartbeat heartbeat) -> heard(heartbeat, facts);
             case Input.Found(ArchiveSegment.Header found) -> found(found, facts);
             case Input.Read read -> read(read, facts);
             case Input.Unanswered(String cause) -> {
@@ -191,14 +240,37 @@ final class ArchiveControl {
                 yield write(new Writing(facts.lineage(), cause), facts);
             }
             case Input.Stored _ -> stored(facts);
-            case Input.Superseded _ -> {
-                isResponsible = false;
-                progressNanos = facts.nanos();
-                yield standBy(patienceNanos(facts) / 2);
-            }
-            case Input.Surveyed(BackupSurvey survey) -> surveyed(survey, facts);
+            case Input.Superseded _ -> superseded(facts);
+            case Input.Surveyed result -> surveyed(result, facts);
             case Input.Failed(String cause) -> failed(cause, facts);
         };
+    }
+
+    private List<Effect> superseded(Facts facts) {
+        isResponsible = false;
+        progressNanos = facts.nanos();
+        return standBy(patienceNanos(facts) / 2);
+    }
+
+    private List<Effect> heard(ArchiveHeartbeat heartbeat, Facts facts) {
+        if (writing != null) {
+            // a writer that stores nothing would not notice its successor
+            return heartbeat.untilMicros() > Objects.requireNonNull(head).untilMicros()
+                    ? superseded(facts)
+                    : afterRound(writing, facts, new ArrayList<>());
+        }
+        if (heartbeat.stampMicros() > heardMicros) {
+            heardMicros = heartbeat.stampMicros();
+            progressNanos = facts.nanos();
+            isHeadCurrent = false;
+        }
+        return facts.nanos() - progressNanos < patienceNanos(facts)
+                ? standBy(patienceNanos(facts) / 4)
+                : List.of(look());
+    }
+
+    private Effect look() {
+        return new Effect.Look(head == null ? 0 : head.afterMicros(), isResponsible);
     }
 
     private List<Effect> standBy(long nanos) {
@@ -221,7 +293,9 @@ final class ArchiveControl {
             progressNanos = facts.nanos();
             return standBy(timing.round().toNanos());
         }
-        return List.of(new Effect.Look(head == null ? 0 : head.afterMicros(), isResponsible));
+        boolean listens =
+                facts.hasHeartbeats() && !isResponsible && facts.nanos() - lookAtNanos < 0;
+        return List.of(listens ? new Effect.Listen() : look());
     }
 
     private Effect nextRound() {
@@ -229,9 +303,11 @@ final class ArchiveControl {
     }
 
     private List<Effect> found(ArchiveSegment.@Nullable Header found, Facts facts) {
-        if (!Objects.equals(found, head)) {
+        if (!Objects.equals(found, head) && isHeadCurrent) {
             progressNanos = facts.nanos();
         }
+        isHeadCurrent = true;
+        lookAtNanos = facts.nanos() + timing.restNanos(facts.rank());
         head = found;
         if (found == null || !found.archive().equals(id)) {
             return isResponsible || facts.nanos() - progressNanos >= patienceNanos(facts)
@@ -254,10 +330,14 @@ final class ArchiveControl {
     private List<Effect> write(Writing next, Facts facts) {
         writing = next;
         progressNanos = facts.nanos();
+        upkeep.reset();
         long afterMicros = next.gap == null ? Objects.requireNonNull(head).untilMicros() : 0;
         // a restore in progress changes the lineage again and again
         return List.of(
-                new Effect.Follow(next.lineage, afterMicros),
+                new Effect.Follow(
+                        next.lineage,
+                        afterMicros,
+                        next.gap == null ? Objects.requireNonNull(head).anchors() : List.of()),
                 next.gap == null ? nextRound() : new Effect.Sleep(timing.round().toNanos()));
     }
 
@@ -279,35 +359,73 @@ final class ArchiveControl {
                 || (now.gap != null && !round.mayPrecedeBackup())) { // A4
             return List.of(new Effect.Sleep(timing.round().toNanos()));
         }
-        ArchiveSegment.Header header =
-                new ArchiveSegment.Header(
-                        afterMicros,
-                        round.untilMicros(),
-                        id,
-                        now.lineage,
-                        self,
-                        now.gap == null
-                                ? Objects.requireNonNull(head).sinceMicros()
-                                : round.untilMicros(),
-                        gaps(
-                                now,
-                                new ArchiveSegment.Gap(
-                                        afterMicros,
-                                        round.untilMicros(),
-                                        Objects.toString(now.gap, ""))));
+        ChangeSource.Coverage coverage = round.coverage();
+        boolean hasChanges =
+                coverage == null
+                        || coverage.hasOverflow()
+                        || !coverage.marks().isEmpty()
+                        || !round.changes().isEmpty()
+                        || !now.users.isEmpty()
+                        || now.gap != null
+                        || !(round.drained().isEmpty()
+                                || ArchiveSettings.read(round.drained())
+                                        .equals(facts.settings().get(ArchiveSettings.READ)));
+        if (!hasChanges && rests(now, facts)) {
+            if (round.untilMicros() <= now.completeMicros) {
+                return List.of(new Effect.Sleep(timing.round().toNanos()));
+            }
+            now.completeMicros = round.untilMicros();
+            progressNanos = facts.nanos();
+            return List.of(
+                    new Effect.SendHeartbeat(Objects.requireNonNull(head)), new Effect.Listen());
+        }
+        ArchiveSegment.Header header = header(now, round, facts);
         ArchiveSegment segment =
                 new ArchiveSegment(
                         header,
                         List.copyOf(now.users),
-                        now.gap == null ? round.changes() : List.of());
+                        now.gap == null ? round.changes() : List.of(),
+                        coverage == null
+                                ? List.of()
+                                : coverage.marks().stream().distinct().toList(),
+                        ArchiveSegment.Overflow.NONE);
         now.users.clear();
-        now.stored = new Stored(header, round.drained());
-        return List.of(new Effect.Store(segment));
+        now.stored = new Stored(header, round.drained(), hasChanges);
+        return List.of(new Effect.Store(segment, coverage != null && coverage.hasOverflow()));
     }
 
-    private List<ArchiveSegment.Gap> gaps(Writing now, ArchiveSegment.Gap range) {
+    /// Whether a round without changes needs no segment. The pause between such segments doubles.
+    private boolean rests(Writing now, Facts facts) {
+        return now.storedNanos != null
+                && facts.nanos() - now.storedNanos
+                        < Math.min(timing.idle().toNanos(), now.storedNanos - now.changedNanos);
+    }
+
+    private ArchiveSegment.Header header(Writing now, ChangeSource.Round round, Facts facts) {
+        long afterMicros = head == null ? 0 : head.untilMicros();
+        ChangeSource.Coverage coverage = round.coverage();
+        return new ArchiveSegment.Header(
+                afterMicros,
+                round.untilMicros(),
+                id,
+                now.lineage,
+                self,
+                now.gap == null ? Objects.requireNonNull(head).sinceMicros() : round.untilMicros(),
+                gaps(
+                        new ArchiveSegment.Gap(
+                                afterMicros, round.untilMicros(), Objects.toString(now.gap, ""))),
+                coverage == null
+                        ? null
+                        : new ArchiveSegment.Link(
+                                facts.cluster(),
+                                head == null ? 0 : head.id(),
+                                afterMicros,
+                                coverage.anchors()));
+    }
+
+    private List<ArchiveSegment.Gap> gaps(ArchiveSegment.Gap range) {
         List<ArchiveSegment.Gap> gaps = new ArrayList<>(head == null ? List.of() : head.gaps());
-        BackupSurvey survey = now.survey;
+        BackupSurvey survey = upkeep.survey();
         // a backup that is being written may precede a gap
         if (survey != null
                 && !survey.isWritten()
@@ -335,72 +453,47 @@ final class ArchiveControl {
         now.gap = null;
         isResponsible = true;
         progressNanos = facts.nanos();
+        if (stored.hasChanges() || now.storedNanos == null) {
+            now.changedNanos = facts.nanos();
+            upkeep.changed(facts.nanos());
+        }
+        now.storedNanos = facts.nanos();
+        now.completeMicros = stored.header().untilMicros();
         List<Effect> effects = new ArrayList<>();
         if (!stored.drained().isEmpty()) {
             publish(ArchiveSettings.READ, ArchiveSettings.read(stored.drained()), facts, effects);
         }
-        boolean isSurveyDue =
-                now.survey == null
-                        || facts.nanos() - now.surveyAtNanos >= 0
-                        || !lastBackup(facts).equals(now.surveyedBackup);
-        now.surveyedBackup = lastBackup(facts);
-        effects.add(isSurveyDue ? new Effect.Survey() : pause(now));
+        return afterRound(now, facts, effects);
+    }
+
+    private List<Effect> afterRound(Writing now, Facts facts, List<Effect> effects) {
+        upkeep.advance(Objects.requireNonNull(head), facts, effects);
+        effects.add(new Effect.Sleep(now.hasBacklog ? 0 : timing.round().toNanos()));
         return effects;
     }
 
-    private static String lastBackup(Facts facts) {
-        return facts.settings().getOrDefault(ArchiveSettings.LAST_BACKUP, "");
-    }
-
-    private Effect pause(Writing now) {
-        return new Effect.Sleep(now.hasBacklog ? 0 : timing.round().toNanos());
-    }
-
-    private static void publish(String setting, String value, Facts facts, List<Effect> effects) {
+    static void publish(String setting, String value, Facts facts, List<Effect> effects) {
         if (!value.equals(facts.settings().getOrDefault(setting, ""))) {
             effects.add(new Effect.Publish(setting, value));
         }
     }
 
-    private List<Effect> surveyed(BackupSurvey survey, Facts facts) {
-        Writing now = Objects.requireNonNull(writing);
-        ArchiveSegment.Header last = Objects.requireNonNull(head);
-        OptionalLong latest = survey.latestMicros(last);
-        now.survey = survey;
-        isRestorable = latest.isPresent();
-        // the end of a backup causes a survey, too
-        now.surveyAtNanos =
-                facts.nanos() + (isRestorable ? timing.retry() : timing.takeover()).toNanos();
+    private List<Effect> surveyed(Input.Surveyed result, Facts facts) {
         List<Effect> effects = new ArrayList<>();
-        publish(
-                ArchiveSettings.HOLES,
-                ArchiveHole.setting(survey.holes(last.gaps())),
-                facts,
-                effects);
-        boolean needsBackup =
-                latest.isEmpty()
-                        || last.untilMicros() - latest.getAsLong()
-                                > ArchiveTiming.micros(timing.refresh());
-        if (needsBackup && !survey.isWritten() && isDue(backupAtNanos, facts)) {
-            backupAtNanos = facts.nanos() + timing.retry().toNanos();
-            effects.add(new Effect.BackUp());
+        if (writing != null && writing.gap == null && head != null) {
+            upkeep.surveyed(result, head, facts, effects);
+            BackupSurvey survey = upkeep.survey();
+            isRestorable = survey == null ? isRestorable : survey.latestMicros(head).isPresent();
         }
-        if (isDue(maintainAtNanos, facts)) {
-            maintainAtNanos = facts.nanos() + timing.packing().toNanos();
-            effects.add(new Effect.Maintain());
-        }
-        effects.add(pause(now));
+        effects.addAll(woken(facts));
         return effects;
-    }
-
-    private static boolean isDue(@Nullable Long atNanos, Facts facts) {
-        return atNanos == null || facts.nanos() - atNanos >= 0;
     }
 
     private List<Effect> failed(String cause, Facts facts) {
         problem = cause;
+        lookAtNanos = facts.nanos() + timing.retry().toNanos();
         List<Effect> effects = new ArrayList<>();
-        if (isDue(keepAtNanos, facts)) {
+        if (facts.nanos() - keepAtNanos >= 0) {
             keepAtNanos = facts.nanos() + KEEP_FACTOR * timing.retry().toNanos();
             effects.add(new Effect.KeepRecording());
         }

@@ -8,8 +8,12 @@ import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ChangeSource;
 import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.node.backup.ReplicaFollower;
+import dev.quorate.node.objects.RequestRetries;
+import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.ClusterId;
 import dev.quorate.types.PrintableText;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +21,6 @@ import java.util.Objects;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingDeque;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +41,7 @@ public final class ArchiveDriver implements AutoCloseable {
     private final ArchiveControl control;
     private final BlockingDeque<SavedUsers.Since> users =
             new LinkedBlockingDeque<>(USER_CHANGES_MAX);
-    private final AtomicBoolean isMaintaining = new AtomicBoolean();
+    private final ArchiveInspector inspector;
     private final AtomicLong storedBytes = new AtomicLong();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
@@ -48,7 +51,6 @@ public final class ArchiveDriver implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile ArchiveStatus status;
     private @Nullable ReplicaFollower follower;
-    private @Nullable BackupCatalog catalog;
 
     /// Creates the driver of a node.
     ///
@@ -64,6 +66,7 @@ public final class ArchiveDriver implements AutoCloseable {
         this.timing = timing;
         this.bounds = bounds;
         creates = isStarter;
+        inspector = new ArchiveInspector(host, plan, timing);
         control =
                 new ArchiveControl(
                         plan.id(), host.self(), isStarter, timing, host.scheduler().nanos());
@@ -131,7 +134,9 @@ public final class ArchiveDriver implements AutoCloseable {
                 host.rank(),
                 ArchiveSettings.isOn(view, plan.id()), // A3
                 ArchiveSettings.lineage(view),
-                view.settings());
+                view.settings(),
+                host.view().cluster().toString(),
+                ClusterFeature.ARCHIVE_HISTORIES.isIn(view.version()));
     }
 
     private void report(ArchiveStatus now) {
@@ -167,23 +172,26 @@ public final class ArchiveDriver implements AutoCloseable {
             case ArchiveControl.Effect.ReadRound(long archivedMicros) -> {
                 return read(archivedMicros);
             }
-            case ArchiveControl.Effect.Store(ArchiveSegment segment) -> {
-                return store(segment);
+            case ArchiveControl.Effect.Store store -> {
+                return store(store);
             }
-            case ArchiveControl.Effect.Survey _ -> {
-                BackupCatalog backups = catalog();
-                backups.segments().offer(plan.id(), creates);
-                return new ArchiveControl.Input.Surveyed(
-                        BackupSurvey.of(backups, host.drafts(backups)));
+            case ArchiveControl.Effect.Listen _ -> {
+                return new ArchiveControl.Input.Heard(host.groups().heartbeat(host.self()));
             }
-            case ArchiveControl.Effect.Sleep(long nanos) -> sleep(nanos);
-            case ArchiveControl.Effect.Follow(String lineage, long afterMicros) ->
-                    follow(lineage, afterMicros);
+            case ArchiveControl.Effect.Sleep(long nanos) -> {
+                sleep(nanos);
+                return Objects.requireNonNullElseGet(
+                        inspector.takeResult(), ArchiveControl.Input.Woken::new);
+            }
+            case ArchiveControl.Effect.SendHeartbeat(ArchiveSegment.Header head) ->
+                    sendHeartbeat(head);
+            case ArchiveControl.Effect.Survey survey -> inspector.survey(survey, creates);
+            case ArchiveControl.Effect.Follow follow -> follow(follow);
             case ArchiveControl.Effect.Unfollow _ -> follower = null;
             case ArchiveControl.Effect.Publish(String setting, String value) ->
                     host.publish(setting, value);
             case ArchiveControl.Effect.BackUp _ -> host.backUp(plan.target());
-            case ArchiveControl.Effect.Maintain _ -> maintain();
+            case ArchiveControl.Effect.Maintain _ -> inspector.maintain();
             case ArchiveControl.Effect.KeepRecording _ ->
                     host.groups().keepRecordings(bounds.recordedBytesMax());
         }
@@ -192,9 +200,7 @@ public final class ArchiveDriver implements AutoCloseable {
 
     /// The location with the present keys, so that a changed key file needs no restart.
     private BackupCatalog catalog() throws IOException {
-        BackupCatalog opened = host.open(plan.target());
-        catalog = catalog == null ? opened : catalog.with(opened.keys());
-        return catalog;
+        return host.open(plan.target());
     }
 
     private ArchiveControl.Input look(ArchiveControl.Effect.Look look) throws IOException {
@@ -206,6 +212,14 @@ public final class ArchiveDriver implements AutoCloseable {
             return new ArchiveControl.Input.Elsewhere();
         }
         ArchiveSegment.Header head = segments.head(look.knownMicros());
+        ClusterId cluster = host.view().cluster();
+        if (head != null
+                && !head.isOf(cluster.toString())
+                && !new LocationClaim(catalog(), cluster).isHeld()) { // B5
+            throw new BackupFailed(
+                    "another cluster archives its changes in %s now: end this archive with --stop --force, and name another location"
+                            .formatted(plan.target()));
+        }
         if (head == null
                 || !head.archive().equals(plan.id())
                 || head.writer() == host.self().value()) {
@@ -215,8 +229,12 @@ public final class ArchiveDriver implements AutoCloseable {
         return new ArchiveControl.Input.Found(head);
     }
 
-    private void follow(String lineage, long afterMicros) {
-        follower = new ReplicaFollower(host.groups(), host.self(), bounds, lineage, afterMicros);
+    private void follow(ArchiveControl.Effect.Follow follow) {
+        long afterMicros = follow.afterMicros();
+        follower =
+                new ReplicaFollower(
+                                host.groups(), host.self(), bounds, follow.lineage(), afterMicros)
+                        .continuing(follow.anchors());
         // changes of users while no node wrote count from now on
         users.removeIf(change -> change.micros() <= afterMicros);
         usersChanged(SavedUsers.of(host.state().view().settings()));
@@ -230,31 +248,62 @@ public final class ArchiveDriver implements AutoCloseable {
         return new ArchiveControl.Input.Read(round, changed, source.hasBacklog());
     }
 
-    private ArchiveControl.Input store(ArchiveSegment segment) throws IOException {
+    private ArchiveControl.Input store(ArchiveControl.Effect.Store store) throws IOException {
+        ArchiveSegment segment =
+                store.hasOverflow() ? withOverflow(store.segment()) : store.segment();
         if (!catalog().segments().append(segment)) { // A1
             return new ArchiveControl.Input.Superseded();
         }
-        storedBytes.addAndGet(segment.changes().stream().mapToLong(RowChange::bytes).sum());
+        count(segment.changes());
+        sendHeartbeat(segment.header());
         return new ArchiveControl.Input.Stored();
     }
 
-    private void maintain() {
-        if (isMaintaining.compareAndSet(false, true)) {
-            host.scheduler()
-                    .spawn(() -> {
-                        try {
-                            BackupCatalog backups = host.open(plan.target());
-                            new BackupRetention(backups, host.drafts(backups))
-                                    .maintain(host.state().nowMicros(), timing);
-                        } catch (IOException | BackupFailed kept) {
-                            LOG.warn(
-                                    "Old changes in {} were not deleted or packed: {}",
-                                    plan.target(),
-                                    host.explain(kept, plan.target()));
-                        } finally {
-                            isMaintaining.set(false);
-                        }
-                    });
+    /// Stores the parts. Those of a segment that is never stored go with the retention.
+    private ArchiveSegment withOverflow(ArchiveSegment segment) throws IOException {
+        ReplicaFollower source = Objects.requireNonNull(follower);
+        ArchiveSegment.Header header = segment.header();
+        ArchiveSegment named =
+                segment.with(new ArchiveSegment.Overflow(host.scheduler().randomId(), List.of()));
+        SegmentParts parts =
+                catalog()
+                        .through(new RequestRetries(host.scheduler(), timing.patience())::around)
+                        .segments()
+                        .parts();
+        List<Integer> checksums = new ArrayList<>();
+        try {
+            for (List<RowChange> next = source.nextOverflow();
+                    !next.isEmpty();
+                    next = source.nextOverflow()) {
+                if (isClosed) {
+                    throw new InterruptedIOException("the archive has ended on this node");
+                }
+                if (!header.isGap()) {
+                    checksums.add(parts.write(named, checksums.size(), next));
+                    count(next);
+                    host.groups()
+                            .sendHeartbeat(
+                                    header.afterMicros(),
+                                    header.sinceMicros(),
+                                    bounds.recordedBytesMax());
+                }
+            }
+        } catch (WholeState.Failed lost) {
+            // the round cannot be repeated, so the writer must begin again at the head
+            throw new IOException(lost.getMessage(), lost);
+        }
+        return segment.with(new ArchiveSegment.Overflow(named.overflow().id(), checksums));
+    }
+
+    private void count(List<RowChange> stored) {
+        storedBytes.addAndGet(stored.stream().mapToLong(RowChange::bytes).sum());
+    }
+
+    private void sendHeartbeat(ArchiveSegment.Header head) {
+        if (head.link() != null) {
+            host.groups()
+                    .sendHeartbeat(
+                            head.untilMicros(), head.sinceMicros(), bounds.recordedBytesMax());
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 /// @param abandoned how long a backup or a verification may show no progress
 /// @param kept how long changes remain that no backup needs
 /// @param packing between two merges of small segments
+/// @param idle the longest time between two segments while nothing changes
 public record ArchiveTiming(
         Duration round,
         Duration takeover,
@@ -19,7 +20,8 @@ public record ArchiveTiming(
         Duration refresh,
         Duration abandoned,
         Duration kept,
-        Duration packing) {
+        Duration packing,
+        Duration idle) {
     public static final ArchiveTiming DEFAULT =
             new ArchiveTiming(
                     Duration.ofSeconds(1),
@@ -28,7 +30,18 @@ public record ArchiveTiming(
                     Duration.ofDays(1),
                     Duration.ofHours(1),
                     Duration.ofDays(2),
-                    Duration.ofMinutes(5));
+                    Duration.ofMinutes(5),
+                    Duration.ofMinutes(10));
+
+    /// How long one request of a backup or restore may keep failing.
+    public Duration patience() {
+        return retry.multipliedBy(5);
+    }
+
+    /// Between two looks at the location by a node that has nothing to do there.
+    long restNanos(int rank) {
+        return 6 * idle.toNanos() * (1 + rank);
+    }
 
     long retryMicros() {
         return micros(retry);

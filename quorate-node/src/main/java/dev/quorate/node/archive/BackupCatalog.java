@@ -8,9 +8,13 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +22,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +45,26 @@ public final class BackupCatalog {
     /// A complete backup.
     ///
     /// @param description null if it is damaged
-    public record Entry(StoredBackup backup, @Nullable BackupDescription description) {
+    /// @param name of its folder; empty if the location is that folder
+    public record Entry(StoredBackup backup, @Nullable BackupDescription description, String name) {
+        /// Whether it has the name that it was given. The retention deletes no other.
+        boolean hasOwnName() {
+            return isName(name);
+        }
+
+        /// Orders by content (rule B3). Only the name tells how old a damaged description is.
+        private long orderMicros() {
+            if (description != null || !hasOwnName()) {
+                return stampMicros();
+            }
+            try {
+                return ChronoUnit.MICROS.between(
+                        Instant.EPOCH, Instant.from(NAME.parse(name)).plusSeconds(1));
+            } catch (DateTimeException _) {
+                return 0;
+            }
+        }
+
         /// See [BackupDescription#position].
         public OptionalLong position() {
             return description == null ? OptionalLong.empty() : description.position();
@@ -71,6 +95,11 @@ public final class BackupCatalog {
     /// The same catalog with other keys.
     public BackupCatalog with(Keyring others) {
         return new BackupCatalog(root, others, known);
+    }
+
+    /// The same location through another store.
+    public BackupCatalog through(UnaryOperator<ObjectStore> wrapper) {
+        return new BackupCatalog(wrapper.apply(root), keys);
     }
 
     public ObjectStore root() {
@@ -112,7 +141,8 @@ public final class BackupCatalog {
                             one.name(),
                             new Entry(
                                     new StoredBackup(entry.backup().files(), keys),
-                                    entry.description()));
+                                    entry.description(),
+                                    one.name()));
                 }
             }
         }
@@ -122,7 +152,9 @@ public final class BackupCatalog {
                 known.put(name, entry);
             }
         });
-        return List.copyOf(found.values());
+        return found.values().stream()
+                .sorted(Comparator.comparingLong(Entry::orderMicros))
+                .toList();
     }
 
     private @Nullable Entry entryOf(ObjectStore folder) throws IOException {
@@ -137,9 +169,9 @@ public final class BackupCatalog {
         }
         StoredBackup backup = new StoredBackup(folder, keys);
         try {
-            return new Entry(backup, BackupDescription.decode(content, ""));
+            return new Entry(backup, BackupDescription.decode(content, ""), "");
         } catch (BackupFailed _) {
-            return new Entry(backup, null);
+            return new Entry(backup, null, "");
         }
     }
 
@@ -162,23 +194,35 @@ public final class BackupCatalog {
                 .orElse(null);
     }
 
+    static boolean isName(String name) {
+        return NAMED.matcher(name).matches();
+    }
+
     /// The folders with the name of a backup, in order.
     List<String> names() throws IOException {
         return root.list().stream()
-                .filter(one -> one.isFolder() && NAMED.matcher(one.name()).matches())
+                .filter(one -> one.isFolder() && isName(one.name()))
                 .map(ObjectStore.Listed::name)
                 .toList();
     }
 
-    /// Folders with the name of a backup but without its description.
+    /// Folders with the name and some files of a backup, but without its description.
     public List<ObjectStore> incomplete() throws IOException {
         List<ObjectStore> found = new ArrayList<>();
         for (String name : names()) {
-            if (!known.containsKey(name) && entryOf(root.folder(name)) == null) {
+            if (!known.containsKey(name)
+                    && entryOf(root.folder(name)) == null
+                    && isOfBackup(root.folder(name).list())) {
                 found.add(root.folder(name));
             }
         }
         return found;
+    }
+
+    /// The retention leaves a folder with the files of others.
+    private static boolean isOfBackup(List<ObjectStore.Listed> files) {
+        return files.isEmpty()
+                || files.stream().anyMatch(file -> StoredBackup.isOwnFile(file.name()));
     }
 
     /// The latest backup of each cluster, the latest of all last.

@@ -9,6 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -118,7 +119,16 @@ final class BackupControl {
         boolean verifies = newest != null && isVerificationDue(last, newest, facts);
         if (!verifies && untilBackupNanos > 0) {
             hasWaited = false;
-            return surveyAfter(untilBackupNanos, facts);
+            // unless a node is at work there, a setting shows when something happens
+            boolean isQuiet =
+                    !found.isWritten()
+                            && last.state() != BackupVerification.State.RUNNING
+                            && last.state() != BackupVerification.State.UNREADABLE;
+            return surveyAfter(
+                    Math.min(
+                            untilBackupNanos,
+                            isQuiet ? timing.restNanos(facts.rank()) : timing.retry().toNanos()),
+                    facts);
         }
         if (!hasWaited && facts.rank() > 0) {
             hasWaited = true;
@@ -143,11 +153,11 @@ final class BackupControl {
                 new Effect.BackUp(schedule.target()), new Effect.Sleep(timing.round().toNanos()));
     }
 
-    /// How long no backup is due; at most until the next regular survey.
+    /// How long no backup is due.
     private long untilBackupNanos(
             @Nullable BackupSchedule schedule, Input.Surveyed found, Facts facts) {
         if (schedule == null) {
-            return timing.retry().toNanos();
+            return Long.MAX_VALUE;
         }
         if (found.isWritten()) {
             return retryNanos(schedule);
@@ -156,9 +166,15 @@ final class BackupControl {
                 Math.max(
                         ChronoUnit.MICROS.between(Instant.EPOCH, schedule.since()),
                         found.newest() == null ? 0 : found.newest().completeMicros()); // B1
-        long leftMicros = ArchiveTiming.micros(schedule.interval()) - (facts.micros() - lastMicros);
-        return Math.max(
-                1_000 * Math.min(leftMicros, timing.retryMicros()), backupAtNanos - facts.nanos());
+        boolean isDamaged =
+                found.newest() != null
+                        && ArchiveSettings.damaged(facts.settings()).contains(found.newest().id());
+        long intervalMicros =
+                Math.min(
+                        ArchiveTiming.micros(schedule.interval()),
+                        isDamaged ? timing.abandonedMicros() : Long.MAX_VALUE);
+        long leftMicros = intervalMicros - (facts.micros() - lastMicros);
+        return Math.max(TimeUnit.MICROSECONDS.toNanos(leftMicros), backupAtNanos - facts.nanos());
     }
 
     private long retryNanos(BackupSchedule schedule) {

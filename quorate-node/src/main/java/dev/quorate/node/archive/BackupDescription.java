@@ -5,14 +5,20 @@ import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Properties;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// The file `backup.properties`, which is written last and makes a backup complete. It has no data,
 /// and is never encrypted.
@@ -23,6 +29,8 @@ import java.util.Properties;
 /// @param checksums SHA-256 of the list of files; empty if that is encrypted
 /// @param keyId see [Keyring#id]
 /// @param hasChecksum false for backups of the first release that had any
+/// @param markMicros a segment up to this time lists the backup (rule A9); 0 if none does
+/// @param groupMicros log time of each group's last write; empty before cluster version 6
 public record BackupDescription(
         int format,
         String id,
@@ -32,7 +40,9 @@ public record BackupDescription(
         String changes,
         String checksums,
         String keyId,
-        boolean hasChecksum) {
+        boolean hasChecksum,
+        long markMicros,
+        SortedMap<GroupId, Long> groupMicros) {
     public static final String FILE = "backup.properties";
 
     private static final String CHECKSUM = "description-checksum";
@@ -48,10 +58,16 @@ public record BackupDescription(
     /// Any backup at cluster version 5. Its rows would stop the replicas of earlier releases.
     private static final int V5_FORMAT = 5;
 
+    /// Any backup at cluster version 6. Its rows may be compressed.
+    private static final int V6_FORMAT = 6;
+
     /// The format of a new backup.
     ///
     /// @param clusterVersion as of the cut, or later
     static int formatOf(int clusterVersion, BackupManifest manifest) {
+        if (ClusterFeature.ARCHIVE_HISTORIES.isIn(clusterVersion)) {
+            return V6_FORMAT;
+        }
         if (ClusterFeature.CORRECTED_ROWS.isIn(clusterVersion)) {
             return V5_FORMAT;
         }
@@ -64,6 +80,7 @@ public record BackupDescription(
         return switch (format) {
             case V4_FORMAT -> ClusterVersion.V4;
             case V5_FORMAT -> ClusterVersion.V5;
+            case V6_FORMAT -> ClusterVersion.V6;
             default -> 0;
         };
     }
@@ -80,6 +97,30 @@ public record BackupDescription(
                 : OptionalLong.empty();
     }
 
+    /// The number by which a segment lists it.
+    long mark() {
+        return id.matches("\\p{XDigit}{16}") ? HexFormat.fromHexDigitsToLong(id) : 0;
+    }
+
+    private String groupTimes() {
+        return groupMicros.entrySet().stream()
+                .map(one -> one.getKey().value() + ":" + one.getValue())
+                .collect(Collectors.joining(","));
+    }
+
+    private static SortedMap<GroupId, Long> groupMicros(String text) {
+        SortedMap<GroupId, Long> times = new TreeMap<>();
+        // the checksum shows anything else
+        Pattern.compile("(\\d{1,18}):(\\d{1,18})")
+                .matcher(text)
+                .results()
+                .forEach(one ->
+                        times.put(
+                                new GroupId(Long.parseLong(one.group(1))),
+                                Long.parseLong(one.group(2))));
+        return times;
+    }
+
     /// Checksum of the values, so that it does not depend on line ends or comments.
     String checksum() {
         String values =
@@ -92,7 +133,13 @@ public record BackupDescription(
                         checksums,
                         changes);
         return StoredBackup.sumOf(
-                Bytes.utf8(values + "\n" + (keyId.isEmpty() ? "" : keyId + "\n")));
+                Bytes.utf8(
+                        values
+                                + "\n"
+                                + (keyId.isEmpty() ? "" : keyId + "\n")
+                                + (format < V6_FORMAT
+                                        ? ""
+                                        : markMicros + "\n" + groupTimes() + "\n")));
     }
 
     Bytes encode() {
@@ -104,6 +151,8 @@ public record BackupDescription(
         values.put("log-time-micros", stampMicros);
         values.put("checksums", checksums);
         values.put("changes", changes);
+        values.put("changes-mark-micros", markMicros == 0 ? "" : Long.toString(markMicros));
+        values.put("group-log-times", groupTimes());
         values.put("encryption-key", keyId);
         values.put(CHECKSUM, checksum());
         StringBuilder text = new StringBuilder("#Quorate backup\n");
@@ -122,11 +171,11 @@ public record BackupDescription(
             throw new BackupFailed(file + " is damaged: use another backup", notText);
         }
         String format = values.getProperty("format", "");
-        if (!format.matches("[%d-%d]".formatted(FIRST_FORMAT, V5_FORMAT))) {
+        if (!format.matches("[%d-%d]".formatted(FIRST_FORMAT, V6_FORMAT))) {
             throw new BackupFailed(
                     "%s has format %s; this build reads formats %s to %s"
                             .formatted(
-                                    file, values.getProperty("format"), FIRST_FORMAT, V5_FORMAT));
+                                    file, values.getProperty("format"), FIRST_FORMAT, V6_FORMAT));
         }
         BackupDescription found =
                 new BackupDescription(
@@ -138,7 +187,11 @@ public record BackupDescription(
                         values.getProperty("changes", ""),
                         values.getProperty("checksums", ""),
                         values.getProperty("encryption-key", ""),
-                        values.containsKey(CHECKSUM));
+                        values.containsKey(CHECKSUM),
+                        values.containsKey("changes-mark-micros")
+                                ? number(file, values, "changes-mark-micros")
+                                : 0,
+                        groupMicros(values.getProperty("group-log-times", "")));
         if (found.hasChecksum && !found.checksum().equals(values.getProperty(CHECKSUM))) {
             throw StoredBackup.damaged(file);
         }

@@ -4,13 +4,12 @@ import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.BackupVerification;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.objects.Keyring;
-import dev.quorate.node.objects.ObjectStore;
+import dev.quorate.node.objects.RequestRetries;
 import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,12 +22,14 @@ public final class BackupDriver implements AutoCloseable {
 
     private final ArchiveHost host;
     private final BackupControl control;
+    private final ArchiveTiming timing;
     private volatile boolean isClosed;
-    private String problem = "";
+    private volatile String problem = "";
 
     /// Creates the driver of a node.
     public BackupDriver(ArchiveHost host, ArchiveTiming timing) {
         this.host = host;
+        this.timing = timing;
         control = new BackupControl(timing, host.scheduler().nanos());
     }
 
@@ -68,17 +69,34 @@ public final class BackupDriver implements AutoCloseable {
             }
             case BackupControl.Effect.Sleep(long nanos) -> host.scheduler().sleep(nanos);
             case BackupControl.Effect.BackUp(TargetAddress target) -> host.backUp(target);
-            case BackupControl.Effect.Publish(BackupVerification verification) ->
-                    host.publish(ArchiveSettings.VERIFICATION, verification.setting());
+            case BackupControl.Effect.Publish(BackupVerification verification) -> {
+                if (verification.state() == BackupVerification.State.DAMAGED) {
+                    host.publish(
+                            ArchiveSettings.DAMAGED,
+                            ArchiveSettings.withDamaged(settings(), verification.backup()));
+                }
+                host.publish(ArchiveSettings.VERIFICATION, verification.setting());
+            }
         }
         return new BackupControl.Input.Woken();
+    }
+
+    /// The location whose backups are verified; null for none.
+    static @Nullable TargetAddress target(Map<String, String> settings) {
+        BackupSchedule schedule = BackupSchedule.in(settings);
+        ArchivePlan archive = ArchivePlan.in(settings);
+        return schedule != null ? schedule.target() : archive == null ? null : archive.target();
+    }
+
+    /// Why this node cannot use that location; empty if it can, or does not have it.
+    public String problem() {
+        return target(settings()) == null ? "" : problem;
     }
 
     private BackupControl.Input survey() {
         BackupSchedule schedule = BackupSchedule.in(settings());
         ArchivePlan archive = ArchivePlan.in(settings());
-        TargetAddress target =
-                schedule != null ? schedule.target() : archive == null ? null : archive.target();
+        TargetAddress target = target(settings());
         if (target == null) {
             return new BackupControl.Input.Elsewhere();
         }
@@ -107,30 +125,28 @@ public final class BackupDriver implements AutoCloseable {
         }
     }
 
-    private static BackupControl.@Nullable Newest newest(BackupCatalog catalog) throws IOException {
-        List<BackupCatalog.Entry> all = catalog.all();
-        if (all.isEmpty()) {
-            return null;
+    private BackupControl.@Nullable Newest newest(BackupCatalog catalog) throws IOException {
+        String cluster = host.view().cluster().toString();
+        for (BackupCatalog.Entry one : catalog.all().reversed()) {
+            BackupDescription description = one.description();
+            if (description == null || description.cluster().equals(cluster)) {
+                return new BackupControl.Newest(
+                        one.backup(),
+                        description == null ? one.backup().toString() : description.id(),
+                        one.backup().completeMicros());
+            }
         }
-        StoredBackup backup = all.getLast().backup();
-        BackupDescription description = all.getLast().description();
-        String name = BackupDescription.FILE;
-        for (ObjectStore.Listed file :
-                backup.files().list(name.substring(0, name.length() - 1), 1)) {
-            return new BackupControl.Newest(
-                    backup,
-                    description == null ? backup.toString() : description.id(),
-                    file.modifiedMicros());
-        }
-        throw new IOException(backup + " was deleted meanwhile");
+        return null;
     }
 
     private BackupControl.Input verify(BackupControl.Newest newest) {
         BackupVerification.State state = BackupVerification.State.INTACT;
         String found = "";
         try {
+            RequestRetries retries = new RequestRetries(host.scheduler(), timing.patience());
             var _ =
-                    newest.backup()
+                    new StoredBackup(
+                                    retries.around(newest.backup().files()), newest.backup().keys())
                             .verified(_ -> {
                                 if (isClosed) {
                                     throw new UncheckedIOException(

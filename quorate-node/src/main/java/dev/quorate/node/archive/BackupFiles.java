@@ -1,11 +1,14 @@
 package dev.quorate.node.archive;
 
 import dev.quorate.backup.BackupManifest;
+import dev.quorate.node.backup.ArchiveClient;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ClusterExport;
+import dev.quorate.node.objects.Compression;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
@@ -13,6 +16,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -27,16 +31,21 @@ public final class BackupFiles {
 
     private final BackupDrafts.Draft draft;
     private final Keyring keys;
+    private final boolean compresses;
     private final Map<String, String> sums = new ConcurrentSkipListMap<>();
     private final AtomicLong newBytes = new AtomicLong();
     private @Nullable Earlier earlier;
+    private long markMicros;
 
     /// @param names of its files, by checksum
     private record Earlier(
             StoredBackup backup, StoredBackup.Content content, Map<String, String> names) {}
 
     /// Begins the files of a backup.
-    public BackupFiles(BackupDrafts.Draft draft, Keyring keys) {
+    ///
+    /// @param clusterVersion as of now
+    public BackupFiles(BackupDrafts.Draft draft, Keyring keys, int clusterVersion) {
+        compresses = ClusterFeature.ARCHIVE_HISTORIES.isIn(clusterVersion);
         this.draft = draft;
         this.keys = keys;
     }
@@ -59,6 +68,11 @@ public final class BackupFiles {
                     damaged.getMessage());
         }
         return earlier != null;
+    }
+
+    /// Ties the backup to the archive's history, right after its cut (rule A9).
+    public void mark(ClusterExport.Cut cut, ArchiveClient groups) {
+        markMicros = compresses ? groups.mark(cut.number()) : 0;
     }
 
     /// Writes a vShard; no file is written for one without data.
@@ -88,7 +102,8 @@ public final class BackupFiles {
         divided.end();
     }
 
-    private void writeRows(String name, Bytes content) throws IOException {
+    private void writeRows(String name, Bytes rows) throws IOException {
+        Bytes content = compresses ? Compression.compress(rows) : rows;
         String sum = StoredBackup.sumOf(content);
         if (link(name, sum)) {
             sums.put(name, sum);
@@ -152,7 +167,9 @@ public final class BackupFiles {
                         changes,
                         keys.id().isEmpty() ? StoredBackup.sumOf(list) : "",
                         keys.id(),
-                        /* hasChecksum= */ true);
+                        /* hasChecksum= */ true,
+                        markMicros,
+                        compresses ? cut.groupMicros() : new TreeMap<>());
         draft.write(StoredBackup.SUMS, keys.encrypt(description.checksum(), list));
         return new StoredBackup(draft.publish(description.encode()), keys);
     }

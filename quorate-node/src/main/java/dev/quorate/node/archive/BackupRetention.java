@@ -1,7 +1,6 @@
 package dev.quorate.node.archive;
 
 import dev.quorate.node.backup.BackupFailed;
-import dev.quorate.types.ClusterId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,23 +27,29 @@ public final class BackupRetention {
         segments = catalog.segments();
     }
 
-    /// Deletes all but the latest backups of a cluster. Those that lack files do not count, and
-    /// those with a damaged description are not deleted either.
+    /// Deletes all but the latest backups of a cluster (rule A6). Those that are renamed or known
+    /// to be damaged do not count.
     ///
+    /// @param verified was just read back intact; only older backups are deleted
+    /// @param damaged ids
     /// @return how many were deleted
-    public int keepLatest(ClusterId cluster, int keep) throws IOException {
+    int keepLatest(BackupDescription verified, int keep, List<String> damaged) throws IOException {
         int kept = 0;
+        boolean isOlder = false;
         List<StoredBackup> old = new ArrayList<>();
         for (BackupCatalog.Entry one : catalog.all().reversed()) {
             BackupDescription description = one.description();
-            if (description == null || !description.cluster().equals(cluster.toString())) {
+            if (description == null
+                    || !description.cluster().equals(verified.cluster())
+                    || !one.hasOwnName()) {
                 continue;
             }
-            if (kept == keep) {
+            if (kept >= keep && isOlder && !description.id().equals(verified.id())) {
                 old.add(one.backup());
-            } else if (one.backup().isWhole()) {
+            } else if (!damaged.contains(description.id()) && one.backup().isWhole()) {
                 kept++;
             }
+            isOlder |= description.id().equals(verified.id());
         }
         for (StoredBackup one : old.reversed()) {
             drafts.delete(one);
@@ -58,13 +63,18 @@ public final class BackupRetention {
         drafts.deleteAbandoned();
         segments.abortWrites(nowMicros - timing.abandonedMicros());
         // first the segments: a backup that begins later needs none before the last of these
-        NavigableMap<SegmentName, Long> names = segments.list(null, Integer.MAX_VALUE);
+        NavigableMap<SegmentName, Long> names = segments.list(null, SegmentFolder.LISTED_MAX);
         if (!drafts.mayComplete()) {
             long neededMicros = nowMicros - timing.keptMicros();
             for (BackupCatalog.Entry one : catalog.all()) {
                 neededMicros = Math.min(neededMicros, neededMicros(one.description()));
             }
             deleteAll(unused(names.navigableKeySet(), neededMicros), names);
+            long firstMicros = names.isEmpty() ? 0 : names.firstKey().afterMicros();
+            segments.parts()
+                    .deleteUntil(
+                            Math.min(firstMicros, neededMicros),
+                            nowMicros - timing.abandonedMicros());
         }
         deleteAll(packed(names.navigableKeySet()), names);
         for (List<SegmentName> run : runs(names, nowMicros - timing.retryMicros())) {
@@ -143,8 +153,7 @@ public final class BackupRetention {
         for (SegmentName name : run) {
             ArchiveSegment next = packable(name);
             if (next == null
-                    || (!parts.isEmpty()
-                            && parts.getLast().header().untilMicros() != name.afterMicros())) {
+                    || (!parts.isEmpty() && !next.header().follows(parts.getLast().header()))) {
                 replace(parts);
                 parts.clear();
             }
@@ -155,11 +164,13 @@ public final class BackupRetention {
         replace(parts);
     }
 
-    /// Null for a gap, and for a segment that is gone, damaged, or of other keys.
+    /// Null for a gap, and for a segment that has parts, or is gone, damaged, or of other keys.
     private @Nullable ArchiveSegment packable(SegmentName name) throws IOException {
         try {
             ArchiveSegment found = segments.read(name, /* mayBePlain= */ false);
-            return found == null || found.header().isGap() ? null : found;
+            return found == null || found.header().isGap() || found.overflow().parts() > 0
+                    ? null
+                    : found;
         } catch (BackupFailed _) {
             return null;
         }

@@ -51,8 +51,13 @@ public record BackupSchedule(TargetAddress target, Duration interval, Instant si
 
     /// Marks a location as this schedule's.
     public void offer(ObjectStore root) throws IOException {
-        root.delete(MARK);
-        if (!root.create(MARK, Bytes.utf8(since + "\n"))) {
+        String name = MARK;
+        try {
+            root.delete(MARK);
+        } catch (ObjectStore.Refused _) {
+            name = ownMark();
+        }
+        if (!root.create(name, Bytes.utf8(since + "\n"))) {
             throw new BackupFailed(
                     "another schedule for " + root + " is being set: repeat the command");
         }
@@ -60,6 +65,12 @@ public record BackupSchedule(TargetAddress target, Duration interval, Instant si
 
     boolean isOffered(ObjectStore root) throws IOException {
         Bytes mark = root.read(MARK);
-        return mark != null && mark.toUtf8().startsWith(since + "\n");
+        return (mark != null && mark.toUtf8().startsWith(since + "\n"))
+                || root.read(ownMark()) != null;
+    }
+
+    /// For credentials that cannot delete the mark of an earlier schedule.
+    private String ownMark() {
+        return MARK + "-" + since.toEpochMilli();
     }
 }

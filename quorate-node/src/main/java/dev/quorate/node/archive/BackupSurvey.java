@@ -1,40 +1,76 @@
 package dev.quorate.node.archive;
 
 import dev.quorate.metadata.ArchiveHole;
-import java.io.IOException;
+import dev.quorate.metadata.RestorableRange;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
-/// What the writer of the archive knows of the backups beside it. Pure.
+/// The result of an [ArchiveCheck]: which moments can be restored. Pure.
 ///
-/// @param backups those with a position in the archive
-/// @param firstMicros the start of the oldest segment
-/// @param isWritten whether a node is writing another backup
-record BackupSurvey(List<Base> backups, long firstMicros, boolean isWritten) {
+/// @param backups the intact ones of the archive's histories, the latest last
+/// @param isWritten whether another backup is being written, or waits for its segment
+/// @param damaged sentences about the backups that cannot be restored
+/// @param isLatestDamaged whether the latest backup is among these
+/// @param objects how many segments were listed
+public record BackupSurvey(
+        List<Base> backups,
+        boolean isWritten,
+        List<String> damaged,
+        boolean isLatestDamaged,
+        int objects) {
+    private static final int HOLES_MAX = 17;
+
+    /// Why no further changes follow.
+    public enum End {
+        /// The archive ends there, and goes on.
+        HEAD,
+        GAP,
+        DAMAGE
+    }
+
     /// A backup from which moments can be restored.
     ///
     /// @param positionMicros its changes are those after this time
     /// @param stampMicros its own moment
-    record Base(long positionMicros, long stampMicros) {}
+    /// @param untilMicros the end of its changes
+    /// @param cause of that end; empty for the head, and if no archive was wanted afterwards
+    public record Base(
+            long positionMicros, long stampMicros, long untilMicros, End end, String cause) {}
 
-    static BackupSurvey of(BackupCatalog catalog, BackupDrafts drafts) throws IOException {
-        // in this order, so that neither a completed backup nor a trimmed segment is missed
-        boolean isWritten = drafts.isWritten();
-        long firstMicros = catalog.segments().firstMicros().orElse(0);
-        List<Base> backups = new ArrayList<>();
-        for (BackupCatalog.Entry one : catalog.all()) {
-            one.position()
-                    .ifPresent(position -> backups.add(new Base(position, one.stampMicros())));
-        }
-        return new BackupSurvey(backups, firstMicros, isWritten);
+    /// The ranges that could be restored at the time of the check.
+    public List<RestorableRange> ranges() {
+        return ranges(_ -> false);
+    }
+
+    /// The same as of a later head.
+    List<RestorableRange> ranges(ArchiveSegment.Header head) {
+        return ranges(base -> reaches(base, head));
+    }
+
+    private List<RestorableRange> ranges(Predicate<Base> isOpen) {
+        return RestorableRange.union(
+                backups.stream()
+                        .map(one ->
+                                new RestorableRange(
+                                        one.stampMicros(),
+                                        isOpen.test(one)
+                                                ? RestorableRange.OPEN
+                                                : one.untilMicros()))
+                        .toList());
+    }
+
+    private static boolean reaches(Base base, ArchiveSegment.Header head) {
+        return base.end() == End.HEAD && base.positionMicros() >= head.sinceMicros();
     }
 
     /// The position of the latest backup after which no change is missing; empty if there is none.
     OptionalLong latestMicros(ArchiveSegment.Header head) {
         return backups.stream()
+                .filter(one -> reaches(one, head))
                 .mapToLong(Base::positionMicros)
-                .filter(position -> position >= Math.max(head.sinceMicros(), firstMicros))
                 .max();
     }
 
@@ -43,30 +79,28 @@ record BackupSurvey(List<Base> backups, long firstMicros, boolean isWritten) {
         return backups.stream().anyMatch(one -> one.positionMicros() <= gap.afterMicros());
     }
 
-    /// The ranges that cannot be restored: from each gap to the next backup.
-    List<ArchiveHole> holes(List<ArchiveSegment.Gap> gaps) {
-        List<ArchiveSegment.Gap> all = new ArrayList<>(gaps);
-        backups.stream()
-                .mapToLong(Base::positionMicros)
-                .filter(position -> position < firstMicros)
-                .min()
-                .ifPresent(position ->
-                        all.addFirst(
-                                new ArchiveSegment.Gap(
-                                        position, firstMicros, "its files were deleted")));
+    /// The ranges that cannot be restored: from each loss to the next backup.
+    List<ArchiveHole> holes() {
         List<ArchiveHole> holes = new ArrayList<>();
-        for (ArchiveSegment.Gap gap : all) {
-            if (retains(gap) && !gap.cause().isEmpty()) {
-                long endMicros =
-                        backups.stream()
-                                .filter(one -> one.positionMicros() >= gap.untilMicros())
-                                .mapToLong(Base::stampMicros)
-                                .min()
-                                .orElse(ArchiveHole.OPEN);
-                if (holes.isEmpty() || holes.getLast().untilMicros() < endMicros) {
-                    holes.add(new ArchiveHole(gap.afterMicros(), endMicros, gap.cause()));
-                }
+        for (Base base :
+                backups.stream().sorted(Comparator.comparingLong(Base::untilMicros)).toList()) {
+            long endMicros =
+                    backups.stream()
+                            .filter(one -> one.untilMicros() > base.untilMicros())
+                            .mapToLong(Base::stampMicros)
+                            .min()
+                            .orElse(ArchiveHole.OPEN);
+            if (!base.cause().isEmpty()
+                    && (holes.isEmpty() || holes.getLast().untilMicros() < endMicros)) {
+                holes.add(new ArchiveHole(base.untilMicros(), endMicros, base.cause()));
             }
+        }
+        while (holes.size() > HOLES_MAX) {
+            ArchiveHole oldest = holes.removeFirst();
+            holes.set(
+                    0,
+                    new ArchiveHole(
+                            oldest.afterMicros(), holes.getFirst().untilMicros(), oldest.cause()));
         }
         return holes;
     }

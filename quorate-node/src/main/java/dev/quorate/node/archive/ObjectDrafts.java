@@ -93,10 +93,15 @@ public final class ObjectDrafts implements BackupDrafts {
 
         @Override
         public void close() throws IOException {
-            if (!mayBeComplete) {
-                deleteContent(files);
-            } else if (!isComplete) {
-                abandon(files);
+            try {
+                if (!mayBeComplete) {
+                    deleteContent(files);
+                } else if (!isComplete) {
+                    abandon(files);
+                }
+            } catch (ObjectStore.Refused _) {
+                // the credentials cannot delete, but others must not wait for this backup
+                var _ = files.create(BackupDescription.FILE, ABANDONED);
             }
         }
     }
@@ -110,7 +115,9 @@ public final class ObjectDrafts implements BackupDrafts {
 
     private static void deleteContent(ObjectStore files) throws IOException {
         for (ObjectStore.Listed file : files.list()) {
-            if (!file.name().equals(BackupDescription.FILE) && !file.name().equals(BEGUN)) {
+            if (StoredBackup.isOwnFile(file.name())
+                    && !file.name().equals(BackupDescription.FILE)
+                    && !file.name().equals(BEGUN)) {
                 files.delete(file.name());
             }
         }
@@ -172,6 +179,21 @@ public final class ObjectDrafts implements BackupDrafts {
 
     @Override
     public void deleteAbandoned() throws IOException {
+        try {
+            deleteLeftovers();
+        } catch (ObjectStore.Refused _) {
+            // with credentials that cannot delete, a lifecycle rule does that
+        }
+    }
+
+    private static boolean isOwnFile(String path) {
+        String[] parts = path.split("/", -1);
+        return parts.length == 2
+                && BackupCatalog.isName(parts[0])
+                && StoredBackup.isOwnFile(parts[1]);
+    }
+
+    private void deleteLeftovers() throws IOException {
         for (Leftover one : leftovers()) {
             if (one.isAbandoned() && one.silentMicros() > timing.keptMicros()) {
                 deleteContent(one.files());
@@ -180,7 +202,9 @@ public final class ObjectDrafts implements BackupDrafts {
                 abandon(one.files());
             }
         }
-        catalog.root().abortWrites(scheduler.wallMicros() - timing.abandonedMicros());
+        catalog.root()
+                .abortWrites(
+                        scheduler.wallMicros() - timing.abandonedMicros(), ObjectDrafts::isOwnFile);
     }
 
     @Override

@@ -4,13 +4,16 @@ import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.node.objects.ObjectStore;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Hash64;
 import dev.quorate.types.MalformedBytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.OptionalLong;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The [ArchiveSegment]s beside some backups. The last one, the *head*, is never deleted. Methods
@@ -21,6 +24,11 @@ public final class SegmentFolder {
 
     /// With the archive's id, names an empty object by which nodes recognize its directory.
     private static final String MARK = "archive-";
+
+    /// How many names are held at a time. Credentials that cannot delete leave 86,400 a day.
+    static final int LISTED_MAX = 100_000;
+
+    private static final int PAGE = 10_000;
 
     private final ObjectStore objects;
     private final Keyring keys;
@@ -55,21 +63,67 @@ public final class SegmentFolder {
     /// @param after null for all
     NavigableMap<SegmentName, Long> list(@Nullable SegmentName after, int countMax)
             throws IOException {
+        return list(after, countMax, ObjectStore.Listed::bytes);
+    }
+
+    private NavigableMap<SegmentName, Long> list(
+            @Nullable SegmentName after, int countMax, ToLongFunction<ObjectStore.Listed> value)
+            throws IOException {
         NavigableMap<SegmentName, Long> found = new TreeMap<>();
         // segments begin with a zero, so they sort before all other names but hidden ones
         for (ObjectStore.Listed one :
                 objects.list(after == null ? "0" : after.toString(), countMax)) {
             SegmentName name = SegmentName.of(one.name());
             if (name != null) {
-                found.put(name, one.bytes());
+                found.put(name, value.applyAsLong(one));
             }
         }
         return found;
     }
 
-    /// The start of the oldest segment; empty if there is none.
-    public OptionalLong firstMicros() throws IOException {
-        return list(null, 1).keySet().stream().mapToLong(SegmentName::afterMicros).findFirst();
+    /// The last [#LISTED_MAX] segments after a name, each with a number that changes if it is
+    /// replaced.
+    NavigableMap<SegmentName, Long> latest(@Nullable SegmentName after) throws IOException {
+        NavigableMap<SegmentName, Long> found = new TreeMap<>();
+        for (var page = page(after); !page.isEmpty(); page = next(page)) {
+            found.putAll(page);
+            while (found.size() > LISTED_MAX) {
+                found.pollFirstEntry();
+            }
+        }
+        return found;
+    }
+
+    /// The segments that may have the changes just after a time, and some later ones.
+    NavigableSet<SegmentName> from(long micros) throws IOException {
+        NavigableSet<SegmentName> found = new TreeSet<>();
+        for (var page = page(null);
+                !page.isEmpty();
+                page = found.size() < PAGE ? next(page) : new TreeMap<>()) {
+            found.addAll(page.keySet());
+            SegmentName.dropBefore(found, micros);
+        }
+        return found;
+    }
+
+    /// Some segments after a name.
+    NavigableSet<SegmentName> after(SegmentName name) throws IOException {
+        return page(name).navigableKeySet();
+    }
+
+    /// Other objects may take some places in a page.
+    private NavigableMap<SegmentName, Long> next(NavigableMap<SegmentName, Long> page)
+            throws IOException {
+        return page.size() < PAGE / 2 ? new TreeMap<>() : page(page.lastKey());
+    }
+
+    private NavigableMap<SegmentName, Long> page(@Nullable SegmentName after) throws IOException {
+        return list(after, PAGE, one -> Hash64.of(one.bytes(), one.modifiedMicros()));
+    }
+
+    /// The objects with the changes that do not fit into their segments.
+    public SegmentParts parts() {
+        return new SegmentParts(objects, keys);
     }
 
     /// Reads a segment; null if it does not exist.
@@ -105,9 +159,7 @@ public final class SegmentFolder {
     /// @param knownMicros the start of an earlier head, which shortens the listing; 0 for none
     public ArchiveSegment.@Nullable Header head(long knownMicros) throws IOException {
         NavigableMap<SegmentName, Long> names =
-                list(
-                        knownMicros == 0 ? null : SegmentName.after(knownMicros - 1),
-                        Integer.MAX_VALUE);
+                latest(knownMicros == 0 ? null : SegmentName.after(knownMicros - 1));
         long endMicros = 0;
         String damage = "";
         for (SegmentName name : names.descendingKeySet()) {
@@ -172,7 +224,7 @@ public final class SegmentFolder {
     }
 
     void abortWrites(long beforeMicros) throws IOException {
-        objects.abortWrites(beforeMicros);
+        objects.abortWrites(beforeMicros, name -> SegmentName.of(name) != null);
     }
 
     String locate(SegmentName name) {

@@ -1,6 +1,7 @@
 package dev.quorate.node.archive;
 
 import java.util.Locale;
+import java.util.NavigableSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,18 @@ record SegmentName(long afterMicros, long untilMicros) implements Comparable<Seg
                         Long.parseLong(parts.group(1)),
                         parts.group(2) == null ? 0 : Long.parseLong(parts.group(2)))
                 : null;
+    }
+
+    /// Removes the names that begin at or before a time, except those that may have its next
+    /// changes: the packs that cover it, and the last segment.
+    static void dropBefore(NavigableSet<SegmentName> names, long micros) {
+        NavigableSet<SegmentName> begun = names.headSet(after(micros + 1), false);
+        SegmentName last =
+                begun.descendingSet().stream()
+                        .filter(name -> !name.isPack())
+                        .findFirst()
+                        .orElse(null);
+        begun.removeIf(name -> !name.covers(micros) && !name.equals(last));
     }
 
     boolean isPack() {

@@ -9,13 +9,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Reads segments in order, while the writer adds, packs and deletes some. Blocks; one thread owns
-/// it.
+/// Reads the segments of one history in order, while the writer adds, packs and deletes some. It
+/// alone decides which changes follow a backup: for restores, the feed and the [ArchiveCheck].
+/// Blocks; one thread owns it.
 public final class SegmentReader {
     /// A listing can miss both a new pack and the segments that it replaces.
     private static final int LISTINGS_MAX = 3;
 
     private final SegmentFolder folder;
+    private final Source source;
     private final boolean mayBePlain;
 
     /// The listed segments that may have changes after `micros`.
@@ -24,20 +26,81 @@ public final class SegmentReader {
     private @Nullable SegmentName lastListed;
     private long micros;
 
+    /// The segment that ends at `micros`, if it was read.
+    private ArchiveSegment.@Nullable Header last;
+
+    private @Nullable SegmentName lastName;
+    private long history;
+    private @Nullable BackupDescription backup;
+    private boolean isConfirmed = true;
+
+    /// Where the names and segments come from.
+    interface Source {
+        /// See [SegmentFolder#from].
+        NavigableSet<SegmentName> from(long micros) throws IOException;
+
+        /// See [SegmentFolder#after].
+        NavigableSet<SegmentName> after(SegmentName name) throws IOException;
+
+        /// See [SegmentFolder#read].
+        @Nullable ArchiveSegment read(SegmentName name, boolean mayBePlain) throws IOException;
+    }
+
+    private record Stored(SegmentFolder folder) implements Source {
+        @Override
+        public NavigableSet<SegmentName> from(long micros) throws IOException {
+            return folder.from(micros);
+        }
+
+        @Override
+        public NavigableSet<SegmentName> after(SegmentName name) throws IOException {
+            return folder.after(name);
+        }
+
+        @Override
+        public @Nullable ArchiveSegment read(SegmentName name, boolean mayBePlain)
+                throws IOException {
+            return folder.read(name, mayBePlain);
+        }
+    }
+
     /// The changes after a time are not in the archive.
     public static final class Missing extends BackupFailed {
         private static final long serialVersionUID = 1L;
 
-        private final boolean isGap;
+        private final Kind kind;
+        private final String gap;
 
-        Missing(String sentence, boolean isGap) {
-            super(sentence);
-            this.isGap = isGap;
+        /// Why they are not.
+        public enum Kind {
+            /// They were never archived.
+            GAP,
+            /// Their segment was deleted.
+            DELETED,
+            /// A segment of another history has their place.
+            FOREIGN,
+            /// The backup is of another history than the segments after it.
+            UNRELATED
         }
 
-        /// Whether they were never archived; otherwise they were deleted.
-        public boolean isGap() {
-            return isGap;
+        Missing(String sentence, Kind kind, String gap) {
+            super(sentence);
+            this.kind = kind;
+            this.gap = gap;
+        }
+
+        public Kind kind() {
+            return kind;
+        }
+
+        /// Whether something has happened to the archive's files.
+        public boolean isDamage() {
+            return kind == Kind.DELETED || kind == Kind.FOREIGN;
+        }
+
+        /// The cause of a gap; empty if no archive was wanted then.
+        public String gap() {
+            return gap;
         }
     }
 
@@ -45,14 +108,80 @@ public final class SegmentReader {
     ///
     /// @param mayBePlain whether segments without encryption are accepted although there are keys
     public SegmentReader(SegmentFolder folder, long afterMicros, boolean mayBePlain) {
+        this(folder, new Stored(folder), afterMicros, mayBePlain);
+    }
+
+    private SegmentReader(
+            SegmentFolder folder, Source source, long afterMicros, boolean mayBePlain) {
         this.folder = folder;
+        this.source = source;
         this.mayBePlain = mayBePlain;
         micros = afterMicros;
+    }
+
+    /// Reads the changes after a backup that has a position.
+    public static SegmentReader after(BackupDescription backup, SegmentFolder folder) {
+        return after(backup, folder, new Stored(folder));
+    }
+
+    static SegmentReader after(BackupDescription backup, SegmentFolder folder, Source source) {
+        SegmentReader reader =
+                new SegmentReader(
+                        folder, source, backup.position().orElseThrow(), backup.keyId().isEmpty());
+        reader.backup = backup;
+        reader.isConfirmed = backup.markMicros() == 0;
+        return reader;
+    }
+
+    /// Reads the segment that ends where this reader begins, so that the next one must follow it.
+    /// For a reader whose earlier changes are from segments too. Called before [#next], if at all.
+    public void readPredecessor() throws IOException {
+        micros--;
+        list(null);
+        SegmentName name = candidate();
+        micros++;
+        try {
+            ArchiveSegment found = name == null ? null : source.read(name, mayBePlain);
+            if (found != null
+                    && found.header().untilMicros() == micros
+                    && !found.header().isGap()) {
+                names.remove(name);
+                last = found.header();
+                lastName = name;
+                history = last.history();
+            }
+        } catch (BackupFailed _) {
+            // its changes are not needed
+        }
     }
 
     /// The log time up to which segments were returned.
     public long micros() {
         return micros;
+    }
+
+    /// The [history][ArchiveSegment.Header#history] at that time, or at the archive's end if that
+    /// is earlier; 0 before a segment was read.
+    public long history() {
+        return history;
+    }
+
+    /// Whether the segments have shown that the backup is of their history (rule A9). Until then,
+    /// their changes must not be applied to it.
+    public boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    /// Reads until the backup is confirmed, and the history is known.
+    ///
+    /// @return false if the archive ends before
+    /// @throws BackupFailed like [#next]
+    public boolean confirm() throws IOException {
+        boolean hasMore = true;
+        while (hasMore && (!isConfirmed || history == 0)) {
+            hasMore = next() != null;
+        }
+        return isConfirmed && history != 0;
     }
 
     /// The changes after [#micros], up to the end of their segment; null while there are none.
@@ -63,13 +192,18 @@ public final class SegmentReader {
         boolean isListed = false;
         for (int listings = 0; ; ) {
             SegmentName name = candidate();
-            ArchiveSegment found = name == null ? null : folder.read(name, mayBePlain);
+            ArchiveSegment found = name == null ? null : source.read(name, mayBePlain);
             boolean covers = found != null && found.header().untilMicros() > micros;
-            if (found != null && covers && !found.header().isGap()) {
-                return advance(found);
+            if (name != null
+                    && found != null
+                    && covers
+                    && !found.header().isGap()
+                    && continues(found.header())) {
+                return advance(name, found);
             }
-            if (found != null && !covers) {
+            if (name != null && found != null && !covers) {
                 names.remove(name);
+                history = history == 0 ? found.header().history() : history;
                 continue;
             }
             boolean isAtEnd = name == null && names.isEmpty();
@@ -77,7 +211,7 @@ public final class SegmentReader {
                 return null;
             }
             if (!isAtEnd && listings++ == LISTINGS_MAX) {
-                throw missing(covers);
+                throw missing(name, found);
             }
             // a paused writer may have left a gap under the name of a segment that is packed now
             list(isAtEnd ? lastListed : null);
@@ -85,20 +219,63 @@ public final class SegmentReader {
         }
     }
 
-    private Missing missing(boolean isGap) {
+    /// Rule A7. What a paused writer has left under a name that a pack had freed is true, but no
+    /// segment names it as its predecessor.
+    private boolean continues(ArchiveSegment.Header next) throws IOException {
+        if (last == null || next.follows(last)) {
+            return true;
+        }
+        ArchiveSegment.Link link = last.link();
+        return next.history() == last.history()
+                && (link == null
+                        || source.from(link.lastAfterMicros()).stream()
+                                .anyMatch(name ->
+                                        name.covers(link.lastAfterMicros())
+                                                && !name.equals(lastName)));
+    }
+
+    private Missing missing(@Nullable SegmentName name, @Nullable ArchiveSegment found) {
         Instant time = Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
-        return isGap
-                ? new Missing("the changes after " + time + " were not archived", /* isGap= */ true)
-                : new Missing(
-                        folder.locate(SegmentName.after(micros))
-                                + ", with the changes after "
-                                + time
-                                + ", is missing",
-                        /* isGap= */ false);
+        if (name == null || found == null) {
+            return deleted(folder, micros);
+        }
+        ArchiveSegment.Header header = found.header();
+        if (header.isGap()) {
+            String cause =
+                    header.gaps().stream()
+                            .filter(gap -> gap.untilMicros() == header.untilMicros())
+                            .map(ArchiveSegment.Gap::cause)
+                            .findFirst()
+                            .orElse("");
+            return new Missing(
+                    "the changes after "
+                            + time
+                            + " were not archived"
+                            + (cause.isEmpty() ? "" : " (" + cause + ")"),
+                    Missing.Kind.GAP,
+                    cause);
+        }
+        return new Missing(
+                folder.locate(name)
+                        + " does not continue the changes up to "
+                        + time
+                        + ": one of them was written by another cluster, or by a copy of this one",
+                Missing.Kind.FOREIGN,
+                "");
+    }
+
+    static Missing deleted(SegmentFolder folder, long micros) {
+        return new Missing(
+                folder.locate(SegmentName.after(micros))
+                        + ", with the changes after "
+                        + Instant.EPOCH.plus(micros, ChronoUnit.MICROS)
+                        + ", is missing",
+                Missing.Kind.DELETED,
+                "");
     }
 
     private void list(@Nullable SegmentName after) throws IOException {
-        Set<SegmentName> found = folder.list(after, Integer.MAX_VALUE).keySet();
+        Set<SegmentName> found = after == null ? source.from(micros) : source.after(after);
         if (after == null) {
             names.clear();
         }
@@ -123,17 +300,26 @@ public final class SegmentReader {
         return best;
     }
 
-    private ArchiveSegment advance(ArchiveSegment found) {
+    private ArchiveSegment advance(SegmentName name, ArchiveSegment found) {
+        if (backup != null) {
+            isConfirmed |= found.marks().contains(backup.mark());
+            if (!found.header().isOf(backup.cluster())
+                    || (!isConfirmed
+                            && found.header().untilMicros() >= backup.markMicros())) { // A9
+                throw new Missing(
+                        "the backup "
+                                + backup.id()
+                                + " is of another history than the changes beside it",
+                        Missing.Kind.UNRELATED,
+                        "");
+            }
+        }
         long afterMicros = micros;
-        micros = found.header().untilMicros();
-        names.headSet(SegmentName.after(micros), false).removeIf(name -> !name.covers(micros));
-        return afterMicros == found.header().afterMicros()
-                ? found
-                : new ArchiveSegment(
-                        found.header().from(afterMicros),
-                        found.users().stream().filter(one -> one.micros() > afterMicros).toList(),
-                        found.changes().stream()
-                                .filter(one -> one.micros() > afterMicros)
-                                .toList());
+        last = found.header();
+        lastName = name;
+        history = last.history();
+        micros = last.untilMicros();
+        names.headSet(SegmentName.after(micros), false).removeIf(one -> !one.covers(micros));
+        return afterMicros == found.header().afterMicros() ? found : found.after(afterMicros);
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.node.archive;
 
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.objects.Compression;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.node.objects.ObjectStore;
 import dev.quorate.types.Bytes;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the files of a backup: the rows of the vShards ([RowFiles]), their checksums as
@@ -33,6 +35,10 @@ public record StoredBackup(ObjectStore files, Keyring keys) {
     static final String SUMS = "SHA256SUMS";
     static final String USERS = "users";
     static final String MANIFEST = "manifest";
+
+    private static final Pattern OWN_FILE =
+            Pattern.compile(
+                    "vshard-\\d{4}-\\d{5,}|users|manifest|SHA256SUMS|backup\\.properties|begun");
 
     /// What is known of a complete backup.
     ///
@@ -57,6 +63,11 @@ public record StoredBackup(ObjectStore files, Keyring keys) {
     /// The name of a file with rows.
     static String rowFile(VShardId vshard, int number) {
         return String.format(Locale.ROOT, "vshard-%04d-%05d", vshard.value(), number);
+    }
+
+    /// Whether Quorate writes a file with this name into a backup.
+    public static boolean isOwnFile(String name) {
+        return OWN_FILE.matcher(name).matches();
     }
 
     static String sumOf(Bytes content) {
@@ -135,6 +146,15 @@ public record StoredBackup(ObjectStore files, Keyring keys) {
     /// Whether it still has a description. The retention may delete a backup while it is read.
     public boolean exists() throws IOException {
         return files.read(BackupDescription.FILE) != null;
+    }
+
+    /// When it became complete, by the clock of the store.
+    long completeMicros() throws IOException {
+        String name = BackupDescription.FILE;
+        for (ObjectStore.Listed file : files.list(name.substring(0, name.length() - 1), 1)) {
+            return file.modifiedMicros();
+        }
+        throw new IOException(this + " was deleted meanwhile");
     }
 
     /// Whether all files exist, without reading them.
@@ -224,7 +244,9 @@ public record StoredBackup(ObjectStore files, Keyring keys) {
             public boolean hasNext() {
                 while (!file.hasMore() && content.files().containsKey(rowFile(vshard, number))) {
                     try {
-                        file = new BytesReader(read(content, rowFile(vshard, number)));
+                        file =
+                                new BytesReader(
+                                        Compression.expand(read(content, rowFile(vshard, number))));
                     } catch (IOException failed) {
                         throw new UncheckedIOException(failed);
                     }

@@ -1,7 +1,7 @@
 package dev.quorate.node.backup;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.api.ReadLevel;
+import dev.quorate.backup.ArchiveHeartbeat;
 import dev.quorate.backup.ArchiveTick;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.Quorate;
@@ -13,6 +13,8 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +23,7 @@ import java.util.function.Function;
 /// The requests of the archive to the groups of the store: it starts, reads and ends their
 /// recordings of changes. Methods block. Thread-safe.
 public final class ArchiveClient {
-    private static final Duration ARCHIVE_REQUEST = Duration.ofSeconds(2);
+    static final Duration ARCHIVE_REQUEST = Duration.ofSeconds(2);
     private final WholeState state;
     private final Function<GroupId, ReplicatedGroup> groups;
     private final Scheduler scheduler;
@@ -67,23 +69,57 @@ public final class ArchiveClient {
         var _ = tick(ReplicaFollower.dataGroups(state.view()), new ArchiveTick(0, bytesMax));
     }
 
+    /// Makes the next segment list a number, and not wait for a change (rule A9).
+    ///
+    /// @return a log time up to which a segment has it, and all writes that were acknowledged
+    ///   before
+    /// @throws WholeState.Failed if a group does not reply
+    public long mark(long number) {
+        List<GroupId> all = ReplicaFollower.dataGroups(state.confirmed());
+        // in all groups, since one of them may be merged away
+        Map<GroupId, Long> times =
+                tick(all, new ArchiveTick(0, Long.MAX_VALUE, ArchiveTick.Kind.MARKED, number));
+        return latest(all, times) + 1;
+    }
+
+    /// A log time up to which all writes have been that were acknowledged before; fails like
+    /// [#mark].
+    public long present() {
+        List<GroupId> all = ReplicaFollower.dataGroups(state.confirmed());
+        return latest(all, tick(all, new ArchiveTick(0, Long.MAX_VALUE)));
+    }
+
+    private static long latest(List<GroupId> all, Map<GroupId, Long> times) {
+        for (GroupId group : all) {
+            if (!times.containsKey(group)) {
+                throw new WholeState.Failed(
+                        group + " accepts no writes: see `quorate health`, and try again");
+            }
+        }
+        return Collections.max(times.values());
+    }
+
+    /// Tells the other nodes that this one writes the archive, and how far it is.
+    public void sendHeartbeat(long untilMicros, long sinceMicros, long bytesMax) {
+        var _ =
+                tick(
+                        ReplicaFollower.dataGroups(state.view()).stream().limit(1).toList(),
+                        new ArchiveTick(
+                                untilMicros, bytesMax, ArchiveTick.Kind.HEARTBEAT, sinceMicros));
+    }
+
+    /// The writer's last heartbeat; [ArchiveHeartbeat#NONE] if it is not known.
+    public ArchiveHeartbeat heartbeat(NodeId self) {
+        return new ReplicaQueries(groups, scheduler, self).heartbeat(state.view());
+    }
+
     /// Asks one replica of each of some groups.
     ///
-    /// @param self this node, whose replicas first catch up with their leaders
     /// @return the replies that have arrived
     Map<GroupId, RecordedQuery.Page> recorded(Map<GroupId, RecordedQuery> queries, NodeId self) {
+        ReplicaQueries replicas = new ReplicaQueries(groups, scheduler, self);
         Map<GroupId, CompletableFuture<Outcome>> sent = new TreeMap<>();
-        queries.forEach((group, query) -> {
-            boolean isOwn = query.replica().equals(self);
-            sent.put(
-                    group,
-                    groups.apply(group)
-                            .askInternal(
-                                    query,
-                                    isOwn ? ReadLevel.LINEARIZABLE : ReadLevel.LOCAL,
-                                    ARCHIVE_REQUEST,
-                                    isOwn ? Reach.HERE : Reach.FORWARD));
-        });
+        queries.forEach((group, query) -> sent.put(group, replicas.ask(group, query)));
         Map<GroupId, RecordedQuery.Page> pages = new TreeMap<>();
         sent.forEach((group, reply) -> {
             if (scheduler.join(reply) instanceof Outcome.Applied applied) {

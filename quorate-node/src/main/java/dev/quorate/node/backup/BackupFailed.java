@@ -13,4 +13,14 @@ public class BackupFailed extends RuntimeException {
     public BackupFailed(String sentence, Throwable cause) {
         super(sentence, cause);
     }
+
+    /// An operator has ended the job.
+    public static final class Cancelled extends BackupFailed {
+        private static final long serialVersionUID = 1L;
+
+        /// Creates the failure.
+        public Cancelled() {
+            super("it was cancelled by an operator");
+        }
+    }
 }

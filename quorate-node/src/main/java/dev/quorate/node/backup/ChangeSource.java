@@ -3,6 +3,7 @@ package dev.quorate.node.backup;
 import dev.quorate.backup.RowChange;
 import dev.quorate.types.GroupId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads what all groups write, in the order of log time. Blocks; one thread owns it.
 public interface ChangeSource {
@@ -14,12 +15,31 @@ public interface ChangeSource {
     /// @param mayPrecedeBackup whether the following rounds lack no change. Otherwise they could
     ///   replace a row of a backup by an older one
     /// @param drained groups that are being merged, and have no later changes
+    /// @param coverage null before cluster version 6
     record Round(
             List<RowChange> changes,
             long untilMicros,
             boolean isLast,
             boolean mayPrecedeBackup,
-            List<GroupId> drained) {}
+            List<GroupId> drained,
+            @Nullable Coverage coverage) {
+        /// A round before cluster version 6.
+        public Round(
+                List<RowChange> changes,
+                long untilMicros,
+                boolean isLast,
+                boolean mayPrecedeBackup,
+                List<GroupId> drained) {
+            this(changes, untilMicros, isLast, mayPrecedeBackup, drained, null);
+        }
+    }
+
+    /// What a round covers of the groups' logs.
+    ///
+    /// @param marks those of its ticks
+    /// @param hasOverflow whether the changes of its last moment are too many, and follow from
+    ///   [ReplicaFollower#nextOverflow]
+    record Coverage(List<LogAnchor> anchors, List<Long> marks, boolean hasOverflow) {}
 
     /// Reads all changes up to the lowest closed time of any group: no transaction has a part
     /// before it that is still to come (rule R33). The caller must have stored the previous round.

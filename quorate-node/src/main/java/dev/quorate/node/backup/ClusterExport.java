@@ -11,6 +11,7 @@ import dev.quorate.node.Quorate;
 import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.WholeState;
+import dev.quorate.node.call.ProgramShapes;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.read.GroupQuery;
 import dev.quorate.types.Bytes;
@@ -24,6 +25,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -113,7 +115,7 @@ public final class ClusterExport {
         private final long number = scheduler.randomId();
         private final AtomicLong keysRead = new AtomicLong();
         private List<GroupId> owners = List.of();
-        private List<ExportRequest.Opened> opened = List.of();
+        private Map<GroupId, ExportRequest.Opened> opened = Map.of();
         private final Set<GroupId> undivided = new ConcurrentSkipListSet<>();
         private MetadataView metadata = MetadataView.EMPTY;
 
@@ -132,14 +134,15 @@ public final class ClusterExport {
                     BackupManifest.formatsAt(metadata.version(), formats()),
                     owners,
                     List.copyOf(undivided),
-                    SavedMetadata.of(metadata));
+                    SavedMetadata.of(metadata),
+                    ProgramShapes.forBackup(metadata));
         }
 
         private Cut open(List<GroupId> groupOfVShard) {
             owners = List.copyOf(groupOfVShard);
             Map<GroupId, ExportRequest> requests = new TreeMap<>();
             owners.forEach(group -> requests.put(group, new ExportRequest.Open(number)));
-            opened = List.copyOf(calls.ask(requests, ExportRequest.Opened::decode).values());
+            opened = calls.ask(requests, ExportRequest.Opened::decode);
             return this;
         }
 
@@ -150,7 +153,7 @@ public final class ClusterExport {
 
         /// Number of stored keys, which includes copies of vShards that are moving.
         public long keysStored() {
-            return opened.stream().mapToLong(ExportRequest.Opened::keys).sum();
+            return opened.values().stream().mapToLong(ExportRequest.Opened::keys).sum();
         }
 
         /// Number of keys in the pieces that were read so far. The pieces of an application are
@@ -161,7 +164,17 @@ public final class ClusterExport {
 
         /// Log time of the last command.
         public long stampMicros() {
-            return opened.stream().mapToLong(ExportRequest.Opened::stampMicros).max().orElse(0);
+            return opened.values().stream()
+                    .mapToLong(ExportRequest.Opened::stampMicros)
+                    .max()
+                    .orElse(0);
+        }
+
+        /// The same for each group. Its later commands have later times.
+        public SortedMap<GroupId, Long> groupMicros() {
+            SortedMap<GroupId, Long> times = new TreeMap<>();
+            opened.forEach((group, one) -> times.put(group, one.stampMicros()));
+            return times;
         }
 
         /// The rows of a vShard, in pieces of about this size. Reading throws [WholeState.Failed]

@@ -53,6 +53,7 @@ public final class ClusterImport {
             throw new WholeState.Failed(
                     "the backup of an application needs cluster version 4: see `quorate upgrade`");
         }
+        restore.requireReadable(manifest.shapes());
         long number = restore.begin(name, owners -> check(target, owners, manifest, metadata));
         String remarks =
                 " Warning: catalog, settings and sequences are not restored before cluster version"

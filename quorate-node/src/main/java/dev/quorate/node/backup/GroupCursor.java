@@ -1,23 +1,21 @@
 package dev.quorate.node.backup;
 
 import dev.quorate.backup.RowChange;
+import dev.quorate.backup.TickMarker;
 import dev.quorate.read.RecordedQuery;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The archive's position in the recording of one replica of a group, and the changes that it has
 /// read there and not passed on. Pure.
 final class GroupCursor {
     static final int PAGE_BYTES = 1 << 20;
-
-    /// Memory of a change beside its bytes.
-    private static final int CHANGE_BYTES = 128;
 
     /// What follows from a page.
     enum Verdict {
@@ -28,13 +26,22 @@ final class GroupCursor {
         /// The replica has not applied the previous round's tick.
         BEHIND,
         /// The replica lacks changes.
-        INCOMPLETE
+        INCOMPLETE,
+        /// The replica's log is not the one that the archive has covered.
+        FORKED
     }
 
+    private final GroupId group;
     private final boolean isFounding;
     private boolean hasBacklog;
-    private List<RowChange> held = new ArrayList<>();
-    private long heldBytes;
+    private final List<HeldPage> held = new ArrayList<>();
+    private final ArrayDeque<TickMarker> markers = new ArrayDeque<>();
+
+    // the first marker after the changes that were passed on, and whether the present replica has
+    // it
+    private @Nullable LogAnchor anchor;
+    private boolean hasAnchor;
+
     private @Nullable NodeId replica;
     private long recording;
     private long next;
@@ -45,7 +52,11 @@ final class GroupCursor {
     private long goalMicros;
 
     /// @param isFounding whether the group had vShards that it has not received by a move
-    GroupCursor(boolean isFounding) {
+    /// @param anchor that of the last segment; null for none
+    GroupCursor(GroupId group, boolean isFounding, @Nullable LogAnchor anchor) {
+        this.group = group;
+        this.anchor = anchor;
+        hasAnchor = anchor == null;
         this.isFounding = isFounding;
     }
 
@@ -66,34 +77,68 @@ final class GroupCursor {
                 node.equals(replica) ? recording : 0,
                 next,
                 partBytes == 0 ? PAGE_BYTES : partBytes,
-                partBytes > 0);
+                partBytes > 0,
+                RecordedQuery.ALL);
+    }
+
+    /// The query that reads an evicted page again, from a position in it.
+    RecordedQuery query(HeldPage page, long from, long afterMicros) {
+        return new RecordedQuery(
+                Objects.requireNonNull(replica),
+                afterMicros,
+                recording,
+                from,
+                PAGE_BYTES,
+                /* acceptsPart= */ true,
+                page.to);
+    }
+
+    /// Whether the reply to that query has what the replica had before.
+    boolean isRepeated(RecordedQuery query, RecordedQuery.Page page) {
+        return page.recording() == recording && page.end() >= query.to() && isComplete(query, page);
+    }
+
+    private boolean isComplete(RecordedQuery query, RecordedQuery.Page page) {
+        return page.completeAfterMicros() <= query.afterMicros()
+                || (page.isFromFirstMove() && !isFounding);
+    }
+
+    /// Forgets what was read, so that a replica sends everything after the archived time again.
+    void reset() {
+        held.clear();
+        markers.clear();
+        hasAnchor = anchor == null;
+        replica = null;
+        next = 0;
+        closedMicros = 0;
+        goalRow = -1;
     }
 
     /// Takes the reply to a query.
     ///
     /// @param tickMicros log time that a replica which is up to date has applied
     Verdict take(RecordedQuery query, RecordedQuery.Page page, long tickMicros) {
-        boolean isFromBirth = page.isFromFirstMove() && !isFounding;
-        if (page.completeAfterMicros() > query.afterMicros() && !isFromBirth) {
+        if (!isComplete(query, page)) {
             return Verdict.INCOMPLETE;
         }
         if (page.appliedMicros() < tickMicros) {
             return Verdict.BEHIND;
         }
         if (page.recording() != query.recording()) {
-            // it sends everything after the archived time again
-            held = new ArrayList<>();
-            heldBytes = 0;
-            closedMicros = 0;
-            goalRow = -1;
+            reset();
+        } else if (page.end() < next) {
+            // it replays its log, or has another one
+            reset();
+            return Verdict.BEHIND;
+        }
+        // a recording that began with the group's first vShard may lack earlier ticks
+        hasAnchor |= page.completeAfterMicros() > query.afterMicros();
+        if (!hold(page)) {
+            return Verdict.FORKED;
         }
         replica = query.replica();
         recording = page.recording();
         next = page.next();
-        for (RowChange change : RowChange.list(page.rows())) {
-            held.add(change);
-            heldBytes += CHANGE_BYTES + change.bytes();
-        }
         if (goalRow < 0) {
             goalRow = page.end();
             goalMicros = page.closedMicros();
@@ -111,9 +156,42 @@ final class GroupCursor {
         return Verdict.COMPLETE;
     }
 
+    /// @return false if a later tick comes before that of the anchor
+    private boolean hold(RecordedQuery.Page page) {
+        List<RowChange> changes = new ArrayList<>();
+        for (RowChange change : RowChange.list(page.rows())) {
+            TickMarker marker = TickMarker.in(change);
+            if (marker == null) {
+                changes.add(change);
+                continue;
+            }
+            markers.add(marker);
+            hasAnchor |= anchorOf(marker).equals(anchor);
+            if (!hasAnchor
+                    && marker.stampMicros() >= Objects.requireNonNull(anchor).stampMicros()) { // A7
+                return false;
+            }
+        }
+        if (!changes.isEmpty()) {
+            held.add(new HeldPage(group, next, page.next(), changes));
+        }
+        return true;
+    }
+
+    private LogAnchor anchorOf(TickMarker marker) {
+        return new LogAnchor(group, marker.index(), marker.stampMicros());
+    }
+
     /// All changes up to this log time were read.
-    long closedMicros() {
-        return closedMicros;
+    ///
+    /// @param needsAnchor whether a marker must follow them
+    long closedMicros(boolean needsAnchor) {
+        if (!needsAnchor) {
+            return closedMicros;
+        }
+        return hasAnchor && !markers.isEmpty()
+                ? Math.min(closedMicros, markers.getLast().closedMicros())
+                : 0;
     }
 
     /// Whether the replica had more than the last page.
@@ -121,20 +199,31 @@ final class GroupCursor {
         return hasBacklog;
     }
 
-    long heldBytes() {
-        return heldBytes;
+    /// In the order of the recording.
+    List<HeldPage> held() {
+        held.removeIf(page -> page.bytes() == 0);
+        return held;
     }
 
-    /// Removes and returns the changes up to a time, in the order in which they were written.
-    List<RowChange> takeUntil(long untilMicros) {
-        Map<Boolean, List<RowChange>> parts =
-                held.stream()
-                        .collect(
-                                Collectors.partitioningBy(
-                                        change -> change.micros() <= untilMicros));
-        List<RowChange> taken = Objects.requireNonNull(parts.get(true));
-        held = new ArrayList<>(Objects.requireNonNull(parts.get(false)));
-        taken.forEach(change -> heldBytes -= CHANGE_BYTES + change.bytes());
-        return taken;
+    /// Also of evicted pages.
+    long heldBytes() {
+        return held.stream().mapToLong(HeldPage::bytes).sum();
+    }
+
+    /// Moves the anchor behind a time up to which all changes are passed on.
+    ///
+    /// @param marks receives those of the ticks up to there
+    /// @return null if no tick is known
+    @Nullable LogAnchor pass(long untilMicros, List<Long> marks) {
+        while (!markers.isEmpty() && markers.element().closedMicros() < untilMicros) {
+            long mark = markers.remove().mark();
+            if (mark != 0) {
+                marks.add(mark);
+            }
+        }
+        if (hasAnchor && !markers.isEmpty()) {
+            anchor = anchorOf(markers.element());
+        }
+        return anchor;
     }
 }

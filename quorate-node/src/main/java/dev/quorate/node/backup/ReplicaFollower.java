@@ -2,6 +2,7 @@ package dev.quorate.node.backup;
 
 import dev.quorate.backup.ArchiveTick;
 import dev.quorate.backup.RowChange;
+import dev.quorate.check.Coverage;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.GroupInfo;
@@ -9,16 +10,17 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.WholeState;
 import dev.quorate.query.Round;
 import dev.quorate.read.RecordedQuery;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -42,11 +44,19 @@ public final class ReplicaFollower implements ChangeSource {
     /// Since when the replicas of a group that have replied lack changes.
     private final Map<GroupId, Long> lackingSince = new TreeMap<>();
 
+    private final Map<GroupId, LogAnchor> anchors = new TreeMap<>();
+    private final HeldPages held;
     private long untilMicros;
+
+    /// Whether the cluster version allows markers and evictions.
+    private boolean isMarked;
+
+    private boolean isHeldBack;
 
     /// Limits of a follower.
     ///
-    /// @param bytesMax half of the memory for the changes that are held here
+    /// @param bytesMax half of the memory for the changes that are held here, before cluster
+    ///   version 6
     /// @param replicaWait how long to wait for a replica that has the changes which the others lack
     /// @param recordedBytesMax size of the recordings of a node
     /// @param roundBytes how much a round reads of a backlog, if that lets it advance; 0 for all,
@@ -71,6 +81,15 @@ public final class ReplicaFollower implements ChangeSource {
         this.lineage = lineage;
         state = groups.state();
         untilMicros = afterMicros;
+        held = new HeldPages(cursors, groups, self, bounds.roundBytes());
+    }
+
+    /// Makes the first round check that the groups' logs contain those that the archive has
+    /// covered.
+    public ReplicaFollower continuing(List<LogAnchor> covered) {
+        covered.forEach(anchor -> anchors.put(anchor.group(), anchor));
+        isMarked = !covered.isEmpty();
+        return this;
     }
 
     static List<GroupId> dataGroups(MetadataView view) {
@@ -92,10 +111,13 @@ public final class ReplicaFollower implements ChangeSource {
         long nowMicros = state.nowMicros();
         MetadataView before = state.view();
         follow(before);
+        isMarked |=
+                bounds.roundBytes() > 0 && ClusterFeature.ARCHIVE_HISTORIES.isIn(before.version());
+        ArchiveTick.Kind kind = isMarked ? ArchiveTick.Kind.MARKED : ArchiveTick.Kind.PLAIN;
         Map<GroupId, Long> ticked =
                 groups.tick(
                         List.copyOf(cursors.keySet()),
-                        new ArchiveTick(archivedMicros, bounds.recordedBytesMax()));
+                        new ArchiveTick(archivedMicros, bounds.recordedBytesMax(), kind, 0));
         if (untilMicros == 0) {
             begin(ticked);
         }
@@ -111,23 +133,44 @@ public final class ReplicaFollower implements ChangeSource {
         follow(view);
         long closedMicros =
                 cursors.values().stream()
-                        .mapToLong(GroupCursor::closedMicros)
+                        .mapToLong(cursor -> cursor.closedMicros(isMarked))
                         .reduce(nowMicros, Math::min);
         // before that, a group could still write something of an earlier time, which would be left
         // out
         boolean mayPrecedeBackup = closedMicros >= untilMicros;
-        untilMicros = Math.max(untilMicros, closedMicros);
-        List<RowChange> changes = new ArrayList<>();
-        cursors.values().forEach(cursor -> changes.addAll(cursor.takeUntil(untilMicros)));
-        // stable: the changes of a row remain in their order
-        changes.sort(Comparator.comparingLong(RowChange::micros));
+        HeldPages.Extent extent = held.extent(Math.max(untilMicros, closedMicros));
+        List<RowChange> changes =
+                held.take(untilMicros, extent.untilMicros() - (extent.overflows() ? 1 : 0));
+        untilMicros = extent.untilMicros();
+        isHeldBack = untilMicros < closedMicros;
+        List<Long> marks = new ArrayList<>();
+        List<LogAnchor> covered = new ArrayList<>();
+        cursors.values()
+                .forEach(cursor ->
+                        Optional.ofNullable(cursor.pass(untilMicros, marks))
+                                .ifPresent(covered::add));
         return new Round(
-                changes, untilMicros, /* isLast= */ false, mayPrecedeBackup, drained(view));
+                changes,
+                untilMicros,
+                /* isLast= */ false,
+                mayPrecedeBackup,
+                drained(view),
+                ClusterFeature.ARCHIVE_HISTORIES.isIn(view.version())
+                        ? new Coverage(covered, marks, extent.overflows())
+                        : null);
+    }
+
+    /// The next few changes of the last round's last moment, if it has an overflow; none after the
+    /// last.
+    ///
+    /// @throws WholeState.Failed if a replica does not reply; this follower is unusable then
+    public List<RowChange> nextOverflow() {
+        return held.takeSome(untilMicros);
     }
 
     /// Whether the last round has left changes unread, so that the next one need not wait.
     public boolean hasBacklog() {
-        return cursors.values().stream().anyMatch(GroupCursor::hasBacklog);
+        return isHeldBack || cursors.values().stream().anyMatch(GroupCursor::hasBacklog);
     }
 
     private int partBytes() {
@@ -144,7 +187,7 @@ public final class ReplicaFollower implements ChangeSource {
         GroupCursor cursor = cursorOf(group);
         return bounds.roundBytes() > 0
                 && cursor.heldBytes() > shareBytes()
-                && cursor.closedMicros() > untilMicros;
+                && cursor.closedMicros(isMarked) > untilMicros;
     }
 
     /// Chooses a time after which some replica of each group has all changes.
@@ -203,7 +246,11 @@ public final class ReplicaFollower implements ChangeSource {
             }
         }
         wanted.forEach(group ->
-                cursors.computeIfAbsent(group, _ -> new GroupCursor(group.value() <= founding)));
+                cursors.computeIfAbsent(
+                        group,
+                        _ ->
+                                new GroupCursor(
+                                        group, group.value() <= founding, anchors.remove(group))));
     }
 
     /// Asks all groups side by side, each with one replica after the other.
@@ -245,6 +292,12 @@ public final class ReplicaFollower implements ChangeSource {
                         }
                     }
                     case BEHIND -> replicas.remove();
+                    case FORKED ->
+                            throw new ChangesMissed(
+                                    "the log of "
+                                            + group
+                                            + " lacks what the archive has: the disks were rolled"
+                                            + " back, or a copy of the cluster writes here too");
                     case INCOMPLETE -> {
                         replicas.remove();
                         lacking.add(group);
@@ -252,8 +305,9 @@ public final class ReplicaFollower implements ChangeSource {
                 }
             });
             open.values().removeIf(ArrayDeque::isEmpty);
-            if (cursors.values().stream().mapToLong(GroupCursor::heldBytes).sum()
-                    > 2 * bounds.bytesMax()) {
+            if (isMarked) {
+                held.evictSome();
+            } else if (held.loadedBytes() > 2 * bounds.bytesMax()) {
                 throw new ChangesMissed("the groups write more than the archive can store");
             }
         }

@@ -1,5 +1,6 @@
 package dev.quorate.node.call;
 
+import dev.quorate.entity.EntityType;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RegistryChange;
@@ -68,8 +69,48 @@ public final class ProgramShapes {
         return view.registry().value(keyOf(type)) != null;
     }
 
+    /// The stored shape of a type; null if there is none.
+    public static @Nullable Shape stored(MetadataView view, String type) {
+        RegistryValue stored = view.registry().value(keyOf(type));
+        return stored == null ? null : decode(stored.content());
+    }
+
     private static RegistryKey keyOf(String type) {
         return new RegistryKey(KIND, TYPES, type);
+    }
+
+    /// The stored shapes, by type.
+    public static SortedMap<String, Bytes> forBackup(MetadataView view) {
+        SortedMap<String, Bytes> shapes = new TreeMap<>();
+        view.registry()
+                .valuesOf(KIND, TYPES)
+                .forEach(one -> shapes.put(one.key().member(), one.content()));
+        return shapes;
+    }
+
+    /// Why a program must not load a backup with these shapes; empty if it may.
+    public static String refusal(EntityHost host, Map<String, Bytes> shapes) {
+        List<String> all = new ArrayList<>();
+        shapes.forEach((name, content) -> {
+            EntityType type = host.types().get(name);
+            if (type != null) {
+                new ShapeComparison(
+                                decode(content),
+                                ShapeComparison.shapeOf(type),
+                                new ShapeComparison.Situation(
+                                        type.changes(),
+                                        type.version(),
+                                        /* isShared= */ false,
+                                        /* isRollback= */ false))
+                        .differences()
+                        .forEach(one -> all.add("in entity " + name + ", " + one));
+            }
+        });
+        return sentence("the backup has", all);
+    }
+
+    private static Shape decode(Bytes stored) {
+        return Shape.read(new BytesReader(inflate(stored)));
     }
 
     /// Why this program must not start; empty if it may.
@@ -90,9 +131,15 @@ public final class ProgramShapes {
                                 .formatted(type));
             }
         }
+        return sentence("the cluster stores", all);
+    }
+
+    private static String sentence(String source, List<String> all) {
         return all.isEmpty()
                 ? ""
-                : "this program would misread what the cluster stores: "
+                : "this program would misread what "
+                        + source
+                        + ": "
                         + all.stream()
                                 .limit(DIFFERENCES_MAX)
                                 .map(PrintableText::line)
@@ -101,9 +148,8 @@ public final class ProgramShapes {
     }
 
     private ShapeComparison compare(MetadataView view, String type) {
-        RegistryValue stored = view.registry().value(keyOf(type));
         return new ShapeComparison(
-                stored == null ? null : Shape.read(new BytesReader(inflate(stored.content()))),
+                stored(view, type),
                 Objects.requireNonNull(own.get(type)),
                 new ShapeComparison.Situation(
                         Objects.requireNonNull(host.types().get(type)).changes(),

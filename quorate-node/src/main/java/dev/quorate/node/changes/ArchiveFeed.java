@@ -1,9 +1,11 @@
 package dev.quorate.node.changes;
 
+import dev.quorate.backup.ArchiveHeartbeat;
 import dev.quorate.changes.ChangeFeed;
 import dev.quorate.changes.FeedChange;
 import dev.quorate.changes.FeedPage;
 import dev.quorate.changes.FeedTransaction;
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.archive.ArchivePlan;
@@ -11,7 +13,9 @@ import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.BackupDescription;
+import dev.quorate.node.archive.SegmentReader;
 import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.backup.ReplicaQueries;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.ClusterFeature;
@@ -20,15 +24,15 @@ import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.ServiceLoader;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class ArchiveFeed {
     private static final long PAGE_BYTES = 1 << 20;
+    private static final int PIECE_BYTES = 256 << 10;
 
     /// A call returns after so much work, also if the reader wants nothing of it.
     private static final long READ_BYTES_MAX = 32 << 20;
@@ -57,10 +62,17 @@ public final class ArchiveFeed {
     private final Opener opener;
     private final Scheduler scheduler;
     private final long pollNanos;
+    private final ArchiveTiming timing;
+    private final int pieceBytes;
+    private final Function<MetadataView, ArchiveHeartbeat> heartbeats;
     private final Semaphore readers = new Semaphore(READERS_MAX);
 
-    /// The least recently used one first.
-    private final SequencedMap<String, FeedCursor> cursors = new LinkedHashMap<>();
+    /// The least recently used one first. Readers at the same position each have their own.
+    private final List<Map.Entry<String, FeedCursor>> cursors = new ArrayList<>();
+
+    // the last heartbeat that was new, and when it was
+    private long heardMicros;
+    private long heardNanos;
 
     /// Opens the location of the archive.
     public interface Opener {
@@ -85,20 +97,26 @@ public final class ArchiveFeed {
     }
 
     /// Creates the feed of a running node.
-    public ArchiveFeed(Supplier<MetadataView> metadata, Scheduler scheduler) {
-        this(metadata, BackupCatalog::at, scheduler, ArchiveTiming.DEFAULT);
+    public ArchiveFeed(Supplier<MetadataView> metadata, ReplicaQueries replicas) {
+        this(metadata, BackupCatalog::at, replicas, ArchiveTiming.DEFAULT, PIECE_BYTES);
     }
 
     /// Creates a feed with other locations and intervals.
+    ///
+    /// @param pieceBytes size of the pieces of a snapshot, and of a divided transaction
     public ArchiveFeed(
             Supplier<MetadataView> metadata,
             Opener opener,
-            Scheduler scheduler,
-            ArchiveTiming timing) {
+            ReplicaQueries replicas,
+            ArchiveTiming timing,
+            int pieceBytes) {
         this.metadata = metadata;
         this.opener = opener;
-        this.scheduler = scheduler;
-        pollNanos = timing.round().toNanos() / 2;
+        this.timing = timing;
+        this.pieceBytes = pieceBytes;
+        scheduler = replicas.scheduler();
+        heartbeats = replicas::heartbeat;
+        pollNanos = timing.round().toNanos() / 4;
     }
 
     /// See [ChangeFeed#read].
@@ -148,12 +166,12 @@ public final class ArchiveFeed {
         try {
             if (cached != null) {
                 try {
-                    return page(cached, plan, isWanted);
+                    return page(cached, plan, view, isWanted);
                 } catch (Keyring.WrongKey _) {
                     // the key file may have changed
                 }
             }
-            return page(open(plan, position), plan, isWanted);
+            return page(open(plan, view, position), plan, view, isWanted);
         } catch (UncheckedIOException failed) {
             throw Objects.requireNonNull(failed.getCause());
         } catch (BackupFailed unreadable) {
@@ -161,7 +179,8 @@ public final class ArchiveFeed {
         }
     }
 
-    private FeedCursor open(ArchivePlan plan, String position) throws IOException {
+    private FeedCursor open(ArchivePlan plan, MetadataView view, String position)
+            throws IOException {
         boolean isFirst = position.equals(ChangeFeed.NOW) || position.equals(ChangeFeed.ALL);
         FeedPosition parsed = isFirst ? null : FeedPosition.parse(position);
         if (parsed != null && parsed.micros() > scheduler.wallMicros() + AHEAD_MICROS_MAX) {
@@ -174,39 +193,77 @@ public final class ArchiveFeed {
         ChangeDecoder decoder =
                 Decoders.FOUND.orElseThrow(
                         () -> new Off("only the store and entities have a change feed"));
-        return new FeedCursor(
-                catalog, decoder, parsed == null ? first(catalog, plan, position) : parsed);
+        boolean namesHistory = ClusterFeature.ARCHIVE_HISTORIES.isIn(view.version());
+        if (parsed == null) {
+            FeedPosition first = first(catalog, plan, view, position);
+            parsed = namesHistory ? first : first.in(0);
+        }
+        return new FeedCursor(catalog, decoder, parsed, namesHistory, pieceBytes);
     }
 
-    private static FeedPosition first(BackupCatalog catalog, ArchivePlan plan, String position)
+    private static FeedPosition first(
+            BackupCatalog catalog, ArchivePlan plan, MetadataView view, String position)
             throws IOException {
         ArchiveSegment.Header head = catalog.segments().head(0);
         if (head != null && head.archive().equals(plan.id())) {
             if (position.equals(ChangeFeed.NOW)) {
-                return FeedPosition.after(head.untilMicros());
+                return new FeedPosition(head.untilMicros(), "", 0, 0, 0, head.history());
             }
             for (BackupCatalog.Entry one : catalog.all().reversed()) {
                 BackupDescription backup = one.description();
-                if (backup != null && backup.position().orElse(0) >= head.sinceMicros()) {
-                    return new FeedPosition(backup.position().orElseThrow(), backup.id(), 0, 0);
+                if (backup != null
+                        && backup.position().orElse(0) >= head.sinceMicros()
+                        && !ArchiveSettings.damaged(view.settings()).contains(backup.id())
+                        && isContinued(backup, catalog)) {
+                    return new FeedPosition(
+                            backup.position().orElseThrow(), backup.id(), 0, 0, 0, head.history());
                 }
             }
         }
         throw new IOException("the archive has no complete backup yet: wait for it");
     }
 
-    private FeedPage page(FeedCursor cursor, ArchivePlan plan, Predicate<FeedChange> isWanted)
+    private static boolean isContinued(BackupDescription backup, BackupCatalog catalog)
             throws IOException {
+        try {
+            return SegmentReader.after(backup, catalog.segments()).confirm();
+        } catch (SegmentReader.Missing _) {
+            return false;
+        }
+    }
+
+    /// Where the archive ends, as long as its writer keeps saying so; that saves a listing.
+    private long headMicros(MetadataView view) {
+        ArchiveHeartbeat heartbeat = heartbeats.apply(view);
+        synchronized (this) {
+            if (heartbeat.stampMicros() > heardMicros) {
+                heardMicros = heartbeat.stampMicros();
+                heardNanos = scheduler.nanos();
+            }
+            boolean isAlive =
+                    heartbeat.stampMicros() > 0
+                            && scheduler.nanos() - heardNanos < timing.takeover().toNanos();
+            return isAlive ? heartbeat.untilMicros() : Long.MAX_VALUE;
+        }
+    }
+
+    private FeedPage page(
+            FeedCursor cursor, ArchivePlan plan, MetadataView view, Predicate<FeedChange> isWanted)
+            throws IOException {
+        long headMicros = headMicros(view);
+        ElementKeys keys = new ElementKeys(view);
         List<FeedTransaction> found = new ArrayList<>();
         long beganNanos = scheduler.nanos();
         long readBytes = 0;
         long wantedBytes = 0;
         FeedTransaction next;
         do {
-            next = cursor.next();
+            boolean isDivided = cursor.position().taken() > 0;
+            next = cursor.next(headMicros);
             List<FeedChange> all = next == null ? List.of() : next.changes();
-            List<FeedChange> wanted = all.stream().filter(isWanted).toList();
-            if (next != null && !wanted.isEmpty()) {
+            List<FeedChange> wanted = all.stream().filter(isWanted).map(keys::addTo).toList();
+            // the reader must see the end of a transaction, of which it may have parts
+            if (next != null && (!wanted.isEmpty() || (isDivided && !next.isPartial()))) {
                 found.add(
                         new FeedTransaction(
                                 next.position(), next.time(), next.isSnapshot(), wanted));
@@ -223,14 +280,19 @@ public final class ArchiveFeed {
     }
 
     private synchronized @Nullable FeedCursor take(String name) {
-        return cursors.remove(name);
+        for (int i = cursors.size() - 1; i >= 0; i--) {
+            if (cursors.get(i).getKey().equals(name)) {
+                return cursors.remove(i).getValue();
+            }
+        }
+        return null;
     }
 
     private synchronized void keep(String name, FeedCursor cursor) {
-        cursors.putLast(name, cursor);
-        long bytes = cursors.values().stream().mapToLong(FeedCursor::heldBytes).sum();
+        cursors.add(Map.entry(name, cursor));
+        long bytes = cursors.stream().mapToLong(one -> one.getValue().heldBytes()).sum();
         while (cursors.size() > 1 && (cursors.size() > CURSORS_MAX || bytes > CURSOR_BYTES_MAX)) {
-            bytes -= cursors.pollFirstEntry().getValue().heldBytes();
+            bytes -= cursors.removeFirst().getValue().heldBytes();
         }
     }
 }

@@ -12,6 +12,12 @@ public interface ChangeDecoder {
     /// The changes of one transaction.
     List<FeedChange> changes(List<RowChange> rows);
 
+    /// The changes of a transaction that does not fit into memory, always in the same order. A
+    /// large collection is divided into several changes.
+    ///
+    /// @param parts can be read several times
+    Iterator<FeedChange> divided(Iterable<List<RowChange>> parts);
+
     /// The keys of one vShard of a backup, always in the same order. A large collection is divided
     /// into several changes.
     ///

@@ -8,24 +8,28 @@ import dev.quorate.changes.FeedTransaction;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.SegmentReader;
-import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads all transactions after a position, first those of its backup. Blocks; one thread owns it
 /// at a time.
 final class FeedCursor {
-    private static final int SNAPSHOT_BYTES = 256 << 10;
+    /// Of a piece of a snapshot, or of a divided transaction.
+    private final int pieceBytes;
 
-    /// A file of a backup, and the keys of a vShard's collections.
+    /// A file of a backup or a part of a segment, and the keys of its collections.
     private static final long SNAPSHOT_HELD_BYTES = 16 << 20;
 
     /// Memory of a change or an element beside its bytes.
@@ -34,21 +38,33 @@ final class FeedCursor {
     private final BackupCatalog catalog;
     private final ChangeDecoder decoder;
     private final SegmentReader segments;
+    private final boolean namesHistory;
     private FeedPosition position;
-    private @Nullable Snapshot snapshot;
+    private @Nullable FeedSnapshot snapshot;
+
+    /// What is left of a vShard of the snapshot, or of a divided transaction.
     private @Nullable Iterator<FeedChange> keys;
 
-    /// What is left of the last segment.
+    /// What is left of the last segment, and that segment without it while its overflow follows.
     private List<RowChange> rows = List.of();
 
+    private @Nullable ArchiveSegment overflowing;
     private long rowBytes;
+    private boolean needsPredecessor;
 
-    private record Snapshot(StoredBackup backup, StoredBackup.Content content) {}
-
-    FeedCursor(BackupCatalog catalog, ChangeDecoder decoder, FeedPosition position) {
+    /// @param namesHistory whether the cluster version allows that in positions
+    FeedCursor(
+            BackupCatalog catalog,
+            ChangeDecoder decoder,
+            FeedPosition position,
+            boolean namesHistory,
+            int pieceBytes) {
         this.catalog = catalog;
         this.decoder = decoder;
         this.position = position;
+        this.namesHistory = namesHistory;
+        this.pieceBytes = pieceBytes;
+        needsPredecessor = !position.isInSnapshot();
         segments =
                 new SegmentReader(catalog.segments(), position.micros(), /* mayBePlain= */ false);
     }
@@ -84,40 +100,30 @@ final class FeedCursor {
 
     /// The next transaction, which may have no changes; null while there is none.
     ///
+    /// @param headMicros the archive is known to end no later
     /// @throws ChangesGoneException if the archive does not have it
-    @Nullable FeedTransaction next() throws IOException {
-        if (!position.backup().isEmpty()) {
-            return nextKeys();
+    @Nullable FeedTransaction next(long headMicros) throws IOException {
+        if (!position.backup().isEmpty() && snapshot == null) {
+            snapshot = new FeedSnapshot(catalog, position.backup());
         }
-        if (rows.isEmpty() && !readSegment()) {
-            return null;
+        if (position.isInSnapshot()) {
+            return nextKeys(Objects.requireNonNull(snapshot));
         }
-        long micros = rows.isEmpty() ? segments.micros() : rows.getFirst().micros();
-        int count = 0;
-        while (count < rows.size() && rows.get(count).micros() == micros) {
-            count++;
-        }
-        List<FeedChange> changes = decoder.changes(rows.subList(0, count));
-        rows = count == rows.size() ? List.of() : rows.subList(count, rows.size());
-        rowBytes = rows.isEmpty() ? 0 : rowBytes;
-        position = FeedPosition.after(rows.isEmpty() ? segments.micros() : micros);
-        return new FeedTransaction(
-                position.toString(), instant(micros), /* isSnapshot= */ false, changes);
-    }
-
-    private boolean readSegment() throws IOException {
         try {
-            ArchiveSegment segment = segments.next();
-            rows = segment == null ? List.of() : List.copyOf(segment.changes());
-            rowBytes = rows.stream().mapToLong(row -> ITEM_BYTES + row.bytes()).sum();
-            return segment != null;
+            if (rows.isEmpty() && overflowing == null && !readSegment(headMicros)) {
+                return null;
+            }
+            return rows.isEmpty() && overflowing != null ? nextPiece(overflowing) : nextWhole();
         } catch (SegmentReader.Missing missing) {
             throw gone(
-                    missing.isGap()
-                            ? missing.getMessage() + ", or have left the retention"
-                            : "the changes after "
-                                    + instant(position.micros())
-                                    + " have left the retention");
+                    switch (missing.kind()) {
+                        case GAP -> missing.getMessage() + ", or have left the retention";
+                        case DELETED ->
+                                "the changes after "
+                                        + instant(position.micros())
+                                        + " have left the retention, or their file is lost";
+                        case FOREIGN, UNRELATED -> String.valueOf(missing.getMessage());
+                    });
         } catch (Keyring.WrongKey missing) {
             throw missing;
         } catch (BackupFailed damaged) {
@@ -127,7 +133,106 @@ final class FeedCursor {
         }
     }
 
-    private static ChangesGoneException gone(String cause) {
+    private boolean readSegment(long headMicros) throws IOException {
+        if (segments.history() != 0 && segments.micros() >= headMicros) {
+            return false;
+        }
+        if (needsPredecessor) {
+            segments.readPredecessor();
+            needsPredecessor = false;
+        }
+        ArchiveSegment segment = segments.next();
+        if (segments.history() != 0
+                && position.history() != 0
+                && segments.history() != position.history()) { // A7
+            throw gone(
+                    "the position is of another history: of another cluster, or of this one before"
+                            + " its data was replaced");
+        }
+        if (namesHistory && segments.history() != 0) {
+            position = position.in(segments.history());
+        }
+        if (segment != null) {
+            rows = List.copyOf(segment.changes());
+            rowBytes = rows.stream().mapToLong(row -> ITEM_BYTES + row.bytes()).sum();
+            overflowing = segment.overflow().parts() == 0 ? null : segment.outline();
+        }
+        return segment != null;
+    }
+
+    private FeedTransaction nextWhole() {
+        long micros = rows.isEmpty() ? segments.micros() : rows.getFirst().micros();
+        int count = 0;
+        while (count < rows.size() && rows.get(count).micros() == micros) {
+            count++;
+        }
+        // a segment of another writer may have as a whole what the reader has a part of
+        List<FeedChange> changes = decoder.changes(wanted(rows.subList(0, count)));
+        rows = count == rows.size() ? List.of() : rows.subList(count, rows.size());
+        rowBytes = rows.isEmpty() ? 0 : rowBytes;
+        advance(rows.isEmpty() && overflowing == null ? segments.micros() : micros, 0);
+        return new FeedTransaction(
+                position.toString(), instant(micros), /* isSnapshot= */ false, changes);
+    }
+
+    private FeedTransaction nextPiece(ArchiveSegment segment) {
+        long micros = segment.header().untilMicros();
+        long taken = position.micros() == micros - 1 ? position.taken() : 0;
+        Iterable<List<RowChange>> parts =
+                () ->
+                        IntStream.range(0, segment.overflow().parts())
+                                .mapToObj(number -> wanted(read(segment, number)))
+                                .iterator();
+        List<FeedChange> changes = take(() -> decoder.divided(parts), taken);
+        if (keys == null) {
+            overflowing = null;
+            advance(micros, 0);
+        } else {
+            advance(micros - 1, taken + changes.size());
+        }
+        return new FeedTransaction(
+                position.toString(), instant(micros), /* isSnapshot= */ false, changes);
+    }
+
+    private List<RowChange> read(ArchiveSegment segment, int part) {
+        try {
+            return catalog.segments().parts().read(segment, part);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private List<RowChange> wanted(List<RowChange> changes) {
+        return snapshot == null ? changes : snapshot.later(changes);
+    }
+
+    private void advance(long micros, long taken) {
+        position = position.at(micros, taken);
+        if (snapshot != null && micros >= snapshot.stampMicros()) {
+            position = position.withoutBackup();
+            snapshot = null;
+        }
+    }
+
+    /// The next piece of some changes; `keys` is null after the last.
+    private List<FeedChange> take(Supplier<Iterator<FeedChange>> all, long taken) {
+        Iterator<FeedChange> left = keys;
+        if (left == null) {
+            left = all.get();
+            for (long i = 0; i < taken && left.hasNext(); i++) {
+                left.next();
+            }
+        }
+        List<FeedChange> changes = new ArrayList<>();
+        for (long bytes = 0; bytes < pieceBytes && left.hasNext(); ) {
+            changes.add(left.next());
+            bytes += bytesOf(List.of(changes.getLast()));
+        }
+        keys = left.hasNext() ? left : null;
+        return changes;
+    }
+
+    static ChangesGoneException gone(String cause) {
         return new ChangesGoneException(
                 cause
                         + ". The reader must discard its state, and begin again at the position"
@@ -138,67 +243,25 @@ final class FeedCursor {
         return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
     }
 
-    private FeedTransaction nextKeys() throws IOException {
+    private FeedTransaction nextKeys(FeedSnapshot from) throws IOException {
+        List<FeedChange> changes;
         try {
-            return nextKeys(snapshot == null ? open() : snapshot);
+            changes =
+                    take(
+                            () -> decoder.keys(from.pieces(new VShardId(position.vshard()))),
+                            position.count());
         } catch (BackupFailed damaged) {
-            var _ = find(); // the retention may have deleted it
-            throw damaged;
+            throw from.explain(damaged);
         }
-    }
-
-    private StoredBackup find() throws IOException {
-        for (BackupCatalog.Entry one : new BackupCatalog(catalog.root(), catalog.keys()).all()) {
-            if (one.description() != null && one.description().id().equals(position.backup())) {
-                return one.backup();
-            }
-        }
-        throw gone("the backup with the present keys has left the retention");
-    }
-
-    private Snapshot open() throws IOException {
-        StoredBackup backup = find();
-        snapshot = new Snapshot(backup, backup.listed());
-        if (!snapshot.content().encrypted() && !catalog.keys().id().isEmpty()) {
-            throw gone("the backup with the present keys is not encrypted, as the archive is");
-        }
-        return snapshot;
-    }
-
-    private FeedTransaction nextKeys(Snapshot from) {
-        Iterator<FeedChange> left = keys;
-        if (left == null) {
-            VShardId vshard = new VShardId(position.vshard());
-            left = decoder.keys(() -> from.backup().pieces(from.content(), vshard));
-            for (long i = 0; i < position.count() && left.hasNext(); i++) {
-                left.next();
-            }
-        }
-        List<FeedChange> changes = new ArrayList<>();
-        for (long bytes = 0; bytes < SNAPSHOT_BYTES && left.hasNext(); ) {
-            changes.add(left.next());
-            bytes += bytesOf(List.of(changes.getLast()));
-        }
-        keys = left.hasNext() ? left : null;
-        if (keys != null) {
-            position =
-                    new FeedPosition(
-                            position.micros(),
-                            position.backup(),
-                            position.vshard(),
-                            position.count() + changes.size());
-        } else if (position.vshard() + 1 < VShardId.COUNT) {
-            position =
-                    new FeedPosition(
-                            position.micros(), position.backup(), position.vshard() + 1, 0);
-        } else {
-            position = FeedPosition.after(position.micros());
+        position =
+                keys == null
+                        ? position.inSnapshot(position.vshard() + 1, 0)
+                        : position.inSnapshot(position.vshard(), position.count() + changes.size());
+        if (!position.isInSnapshot() && !from.isExact()) {
+            position = position.withoutBackup();
             snapshot = null;
         }
         return new FeedTransaction(
-                position.toString(),
-                instant(from.content().stampMicros()),
-                /* isSnapshot= */ true,
-                changes);
+                position.toString(), instant(from.stampMicros()), /* isSnapshot= */ true, changes);
     }
 }

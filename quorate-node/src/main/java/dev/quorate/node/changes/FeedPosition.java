@@ -1,46 +1,73 @@
 package dev.quorate.node.changes;
 
 import dev.quorate.types.VShardId;
+import java.util.HexFormat;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Where a reader of the feed stands.
 ///
 /// @param micros it has all changes up to this log time, or gets them with the backup
-/// @param backup the id of the backup whose keys it reads; empty once it has them all
+/// @param backup the id of the backup whose keys it reads, or whose changes it skips; then empty
+/// @param vshard [VShardId#COUNT] once it has all keys of that backup
 /// @param count how many changes of that vShard it has, wanted or not
-record FeedPosition(long micros, String backup, int vshard, long count) {
+/// @param taken the same for the next transaction, if that is divided
+/// @param history see `ArchiveSegment.Header.history`; 0 before cluster version 6
+record FeedPosition(long micros, String backup, int vshard, long count, long taken, long history) {
     private static final Pattern TEXT =
-            Pattern.compile("(\\d{1,18})(?:-(\\p{XDigit}{1,16})-(\\d{1,4})-(\\d{1,18}))?");
-
-    static FeedPosition after(long micros) {
-        return new FeedPosition(micros, "", 0, 0);
-    }
+            Pattern.compile(
+                    "(\\d{1,18})(?:-(\\p{XDigit}{1,16})-(\\d{1,4})-(\\d{1,18}))?(?:\\+(\\d{1,18}))?(?:\\.(\\p{XDigit}{16}))?");
 
     /// Reads what [#toString] wrote.
     ///
     /// @throws IllegalArgumentException for another text
     static FeedPosition parse(String text) {
         Matcher parts = TEXT.matcher(text);
-        if (!parts.matches()
-                || (parts.group(3) != null && Integer.parseInt(parts.group(3)) >= VShardId.COUNT)) {
+        if (!parts.matches() || number(parts.group(3)) > VShardId.COUNT) {
             throw new IllegalArgumentException(
                     "a position is `now`, `all`, or one that the feed has returned");
         }
-        long micros = Long.parseLong(parts.group(1));
-        return parts.group(2) == null
-                ? after(micros)
-                : new FeedPosition(
-                        micros,
-                        parts.group(2),
-                        Integer.parseInt(parts.group(3)),
-                        Long.parseLong(parts.group(4)));
+        return new FeedPosition(
+                number(parts.group(1)),
+                Objects.toString(parts.group(2), ""),
+                (int) number(parts.group(3)),
+                number(parts.group(4)),
+                number(parts.group(5)),
+                parts.group(6) == null ? 0 : HexFormat.fromHexDigitsToLong(parts.group(6)));
+    }
+
+    private static long number(@Nullable String digits) {
+        return digits == null ? 0 : Long.parseLong(digits);
+    }
+
+    /// Whether keys of the backup follow.
+    boolean isInSnapshot() {
+        return !backup.isEmpty() && vshard < VShardId.COUNT;
+    }
+
+    FeedPosition inSnapshot(int nextVShard, long nextCount) {
+        return new FeedPosition(micros, backup, nextVShard, nextCount, 0, history);
+    }
+
+    FeedPosition at(long nextMicros, long nextTaken) {
+        return new FeedPosition(nextMicros, backup, vshard, count, nextTaken, history);
+    }
+
+    FeedPosition withoutBackup() {
+        return new FeedPosition(micros, "", 0, 0, taken, history);
+    }
+
+    FeedPosition in(long nextHistory) {
+        return new FeedPosition(micros, backup, vshard, count, taken, nextHistory);
     }
 
     @Override
     public String toString() {
-        return backup.isEmpty()
-                ? Long.toString(micros)
-                : micros + "-" + backup + "-" + vshard + "-" + count;
+        return micros
+                + (backup.isEmpty() ? "" : "-" + backup + "-" + vshard + "-" + count)
+                + (taken == 0 ? "" : "+" + taken)
+                + (history == 0 ? "" : "." + HexFormat.of().toHexDigits(history));
     }
 }

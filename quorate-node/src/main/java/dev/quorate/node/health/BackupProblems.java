@@ -57,6 +57,7 @@ public final class BackupProblems {
         addArchive(evidence, all);
         addHoles(evidence.metadata(), all);
         addVerification(settings, all);
+        addRisks(evidence, all);
         Instant last = lastBackup(settings);
         for (HealthReport report : evidence.reports()) {
             Instant failed = evidence.ago(report.millisOf(Symptoms.Kind.BACKUP_FAILED, 0));
@@ -159,6 +160,40 @@ public final class BackupProblems {
                                                     + " deleted, by --keep or by hand.")
                             .criticalIf(isOpen)
                             .begunAt(from));
+        }
+    }
+
+    private static void addRisks(Evidence evidence, List<Problem> all) {
+        Map<String, String> settings = evidence.metadata().settings();
+        String risk = settings.getOrDefault(ArchiveSettings.RISK, "");
+        if (ArchiveSettings.isOn(evidence.metadata()) && !risk.isEmpty()) {
+            all.add(
+                    Kind.BACKUPS_AT_RISK.warning(
+                            "archive",
+                            "In the archive's location, " + ended(risk),
+                            "Check the disk or the bucket, and delete damaged backups. This ends"
+                                    + " with the next check."));
+        }
+        String retention = settings.getOrDefault(ArchiveSettings.RETENTION, "");
+        if (!retention.isEmpty()) {
+            all.add(
+                    Kind.BACKUPS_AT_RISK.warning(
+                            "retention",
+                            "Old backups were not deleted: " + ended(retention),
+                            "Allow the nodes to delete, or leave out --keep. This ends with the"
+                                    + " next backup."));
+        }
+        for (HealthReport report : evidence.reports()) {
+            HostFacts.Jobs jobs = report.host().jobs();
+            if (!jobs.archives() && !jobs.archiveProblem().isEmpty()) {
+                all.add(
+                        Kind.BACKUPS_AT_RISK.warning(
+                                report.id(),
+                                "%s could not take over the archive or the backups: %s"
+                                        .formatted(report.id(), ended(jobs.archiveProblem())),
+                                "Give that node the credentials and the key file, as the others"
+                                        + " have them."));
+            }
         }
     }
 

@@ -51,6 +51,7 @@ public record Problem(
         DISK_FULL,
         ARCHIVE_HOLE,
         BACKUP_UNVERIFIED,
+        BACKUPS_AT_RISK,
         DIRECTORY_COPIED,
         DIRECTORY_EMPTIED,
         SECOND_CLUSTER,

@@ -174,7 +174,7 @@ public record DirectoryStore(Path path) implements ObjectStore {
     }
 
     @Override
-    public void abortWrites(long beforeMicros) throws IOException {
+    public void abortWrites(long beforeMicros, Predicate<String> isOwn) throws IOException {
         for (String name : names(one -> one.startsWith(TEMPORARY))) {
             Listed file = listed(name);
             if (file != null && file.modifiedMicros() < beforeMicros) {

@@ -4,6 +4,7 @@ import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A folder of named objects, which are written whole and never changed. It needs neither append,
@@ -15,6 +16,17 @@ public interface ObjectStore {
     ///
     /// @param modifiedMicros when an object was created, by the clock of the store
     record Listed(String name, boolean isFolder, long bytes, long modifiedMicros) {}
+
+    /// The store has refused a request, and will refuse it again: the credentials, their rights or
+    /// the location are wrong.
+    final class Refused extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        /// Creates the failure.
+        public Refused(String sentence) {
+            super(sentence);
+        }
+    }
 
     /// Creates an object atomically and durably, unless the name is taken.
     ///
@@ -52,7 +64,10 @@ public interface ObjectStore {
     default void createFolder() throws IOException {}
 
     /// Frees the space of writes in this folder that began before a time, and never ended.
-    void abortWrites(long beforeMicros) throws IOException;
+    ///
+    /// @param isOwn gets the path of an object below this folder; other programs may write there
+    ///   too
+    void abortWrites(long beforeMicros, Predicate<String> isOwn) throws IOException;
 
     /// The location of an object, for messages.
     default String locate(String name) {

@@ -4,6 +4,7 @@ import dev.quorate.changes.ChangesGoneException;
 import dev.quorate.changes.FeedChange;
 import dev.quorate.changes.FeedPage;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.backup.ReplicaQueries;
 import dev.quorate.node.call.RemoteParts;
 import dev.quorate.node.changes.ArchiveFeed;
 import dev.quorate.types.PrintableText;
@@ -19,7 +20,10 @@ public final class RemoteFeed {
 
     RemoteFeed(RemoteParts parts) {
         scheduler = parts.node().scheduler();
-        feed = new ArchiveFeed(parts.zero()::view, scheduler);
+        feed =
+                new ArchiveFeed(
+                        parts.zero()::view,
+                        new ReplicaQueries(parts.node().groups(), scheduler, parts.node().id()));
     }
 
     /// See [dev.quorate.changes.ChangeFeed#read].

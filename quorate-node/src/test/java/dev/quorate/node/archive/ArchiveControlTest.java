@@ -24,7 +24,9 @@ class ArchiveControlTest {
     private long nanos;
 
     private List<Effect> step(Input input) {
-        return control.step(input, new ArchiveControl.Facts(nanos, 0, 0, isWanted, "", Map.of()));
+        return control.step(
+                input,
+                new ArchiveControl.Facts(nanos, 0, 0, isWanted, "", Map.of(), "cluster", false));
     }
 
     private static Input found(long writer) {
@@ -46,7 +48,8 @@ class ArchiveControlTest {
 
         assertThat(step(found(2)))
                 .containsExactly(
-                        new Effect.Follow("", HEAD_MICROS), new Effect.ReadRound(HEAD_MICROS));
+                        new Effect.Follow("", HEAD_MICROS, List.of()),
+                        new Effect.ReadRound(HEAD_MICROS));
     }
 
     @Test
@@ -69,13 +72,15 @@ class ArchiveControlTest {
         step(found(1));
         step(new Input.Missed("lost"));
         step(round(600, true));
-        step(new Input.Stored());
-
+        Effect.Survey check = (Effect.Survey) step(new Input.Stored()).getFirst();
+        BackupSurvey.Base before = new BackupSurvey.Base(50, 60, 100, BackupSurvey.End.GAP, "lost");
         assertThat(
                         step(
                                 new Input.Surveyed(
                                         new BackupSurvey(
-                                                List.of(new BackupSurvey.Base(50, 60)), 0, false))))
+                                                List.of(before), false, List.of(), false, 1),
+                                        "",
+                                        check.inputs())))
                 .contains(
                         new Effect.Publish(ArchiveSettings.HOLES, "100 open lost"),
                         new Effect.BackUp());

@@ -9,6 +9,7 @@ import dev.quorate.types.ClusterId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,8 +24,24 @@ class BackupCatalogTest {
     }
 
     private void describe(String name, ClusterId cluster, String keyId) throws IOException {
+        describe(name, cluster, keyId, 0);
+    }
+
+    private void describe(String name, ClusterId cluster, String keyId, long stampMicros)
+            throws IOException {
         BackupDescription description =
-                new BackupDescription(5, name, cluster.toString(), 0, 0, "", "", keyId, true);
+                new BackupDescription(
+                        5,
+                        name,
+                        cluster.toString(),
+                        0,
+                        stampMicros,
+                        "",
+                        "",
+                        keyId,
+                        true,
+                        0,
+                        new TreeMap<>());
         Files.write(
                 Files.createDirectory(directory.resolve(name)).resolve(BackupDescription.FILE),
                 description.encode().toByteArray());
@@ -64,5 +81,16 @@ class BackupCatalogTest {
         ObjectDrafts.abandon(new DirectoryStore(rows.getParent()));
 
         assertThat(rows).exists();
+    }
+
+    /// Rule B3: otherwise a restore would load old data.
+    @Test
+    void theLatestBackupIsThatWithTheLatestData() throws IOException {
+        describe("before-upgrade", CLUSTER, "", 1);
+        describe("20260106-030000", CLUSTER, "", 2);
+        describe("20260105-030000", CLUSTER, "", 3);
+        assertThat(catalog().all())
+                .extracting(BackupCatalog.Entry::name)
+                .containsExactly("before-upgrade", "20260106-030000", "20260105-030000");
     }
 }

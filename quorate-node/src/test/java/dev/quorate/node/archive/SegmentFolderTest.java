@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.backup.RowChange;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.backup.LogAnchor;
+import dev.quorate.node.objects.Compression;
 import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,6 +126,31 @@ class SegmentFolderTest {
         assertThat(segments.head(0).gaps())
                 .singleElement()
                 .returns(50L, ArchiveSegment.Gap::afterMicros);
+    }
+
+    @Test
+    void theFormatOfALinkedSegmentIsFixed() {
+        ArchiveSegment.Link link =
+                new ArchiveSegment.Link("c", 3, 10, List.of(new LogAnchor(new GroupId(1), 4, 21)));
+        ArchiveSegment.Header header =
+                new ArchiveSegment.Header(10, 20, "id", "", 1, 1, List.of(), link);
+        ArchiveSegment segment =
+                new ArchiveSegment(
+                        header,
+                        List.of(),
+                        segment(10, 1).changes(),
+                        List.of(5L),
+                        new ArchiveSegment.Overflow(6, List.of(7)));
+        assertThat(ArchiveSegment.decode(segment.encode())).isEqualTo(segment);
+        assertThat(
+                        HexFormat.of().formatHex(Compression.expand(segment.encode()).toByteArray())
+                                + " "
+                                + Long.toHexString(header.id()))
+                .isEqualTo(
+                        "5153454702000000000000000a00000000000000140000000269640000000000000000000000010000000000"
+                            + "0000010000000000000001630000000000000003000000000000000a00000001000000000000000100000000"
+                            + "0000000400000000000000150000000100000000000000050000000000000006000000010000000700000000000000000000000f00000003726f770100000003726f77f371346d"
+                            + " 7c88337bbde5cd6d");
     }
 
     @Test

@@ -55,9 +55,9 @@ class TargetAddressTest {
         assertThat(store.read("b")).isEqualTo(Bytes.utf8("first"));
         assertThat(store.list()).extracting(ObjectStore.Listed::name).containsExactly("a", "b");
         assertThat(store.list("a", 1)).extracting(ObjectStore.Listed::name).containsExactly("b");
-        store.abortWrites(0);
+        store.abortWrites(0, _ -> true);
         assertThat(torn).exists();
-        store.abortWrites(Long.MAX_VALUE);
+        store.abortWrites(Long.MAX_VALUE, _ -> true);
         assertThat(torn).doesNotExist();
     }
 }

@@ -5,12 +5,14 @@ import dev.quorate.changes.FeedChange;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.node.changes.ChangeDecoder;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.StreamSupport;
 
 /// Decodes the rows of the store and of entities. The row of an element does not name its key, but
 /// every write that changes an element also writes the row of that key. Elements without one are
@@ -44,6 +46,26 @@ public final class RowDecoder implements ChangeDecoder {
 
     @Override
     public Iterator<FeedChange> keys(Iterable<Bytes> pieces) {
-        return new BackupKeys(pieces);
+        return new DividedKeys(
+                () ->
+                        StreamSupport.stream(pieces.spliterator(), false)
+                                .map(RowDecoder::rowsOf)
+                                .iterator(),
+                /* hasAllPages= */ true);
+    }
+
+    @Override
+    public Iterator<FeedChange> divided(Iterable<List<RowChange>> parts) {
+        return new DividedKeys(parts, /* hasAllPages= */ false);
+    }
+
+    private static List<RowChange> rowsOf(Bytes piece) {
+        List<RowChange> rows = new ArrayList<>();
+        for (BytesReader in = new BytesReader(piece); in.hasMore(); ) {
+            Bytes row = in.bytes();
+            in.u8();
+            rows.add(new RowChange(0, row, in.bytes()));
+        }
+        return rows;
     }
 }

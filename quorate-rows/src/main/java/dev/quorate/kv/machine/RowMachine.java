@@ -379,7 +379,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
             }
             if (GroupQuery.decode(query) instanceof RecordedQuery recorded) {
                 engine.requireKept(keys.lastWrite());
-                return recordings.read(recorded, keys).encode();
+                return recordings.answer(recorded, keys);
             }
             RowQuery rows = RowQuery.of(query);
             if (rows != null) {

@@ -4,6 +4,7 @@ import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.backup.RowChange;
+import dev.quorate.backup.TickMarker;
 import dev.quorate.kv.keyspace.HeldLocks;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.RowObserver;
@@ -56,6 +57,23 @@ public final class ChangeRecording implements RowObserver {
     /// so no moment has rows that neither a key nor the sweep refers to.
     private final Map<Integer, List<RowChange>> ahead = new TreeMap<>();
 
+    /// The slots whose rows the owner has taken from `ahead`.
+    private final Set<Integer> takenAhead = new TreeSet<>();
+
+    private final List<Release> releases = new ArrayList<>();
+
+    /// The rows that the owner has taken from a slot join the others.
+    ///
+    /// @param position how many of the other rows precede them
+    /// @param micros their time
+    record Release(int position, int slot, long micros) {}
+
+    /// The changes since the last [#take].
+    ///
+    /// @param ahead those that were written ahead after all releases, by slot
+    record Taken(
+            List<RowChange> rows, List<Release> releases, Map<Integer, List<RowChange>> ahead) {}
+
     // The present entry: its time, the earliest that it or a later one can give to a row, and the
     // number of its rows.
     private long stampMicros;
@@ -72,21 +90,29 @@ public final class ChangeRecording implements RowObserver {
     /// Log time from which on changes are missing, because there was no room.
     private long missedMicros = Long.MAX_VALUE;
 
-    /// The changes that were written ahead, by slot, for the owner to store and to restore.
-    Map<Integer, List<RowChange>> ahead() {
-        return ahead;
+    /// The owner has rows that were written ahead in these slots, from an earlier process.
+    void resumeAhead(Set<Integer> slots) {
+        takenAhead.addAll(slots);
     }
 
-    /// Removes and returns the changes that were not written ahead.
-    List<RowChange> take() {
-        List<RowChange> taken = List.copyOf(rows);
+    /// Removes and returns all changes, so that no transaction stays in memory.
+    Taken take() {
+        ahead.values().removeIf(List::isEmpty);
+        Taken taken = new Taken(List.copyOf(rows), List.copyOf(releases), new TreeMap<>(ahead));
+        takenAhead.addAll(ahead.keySet());
         rows.clear();
+        releases.clear();
+        ahead.clear();
         bytes = 0;
         return taken;
     }
 
     boolean hasRows() {
-        return !rows.isEmpty();
+        return !rows.isEmpty() || !releases.isEmpty();
+    }
+
+    void mark(TickMarker marker) {
+        rows.add(marker.asChange());
     }
 
     /// Approximate size of the changes since [#take].
@@ -131,6 +157,12 @@ public final class ChangeRecording implements RowObserver {
     public void transacting(
             TransactionStep step, Set<Bytes> swept, Function<Bytes, SlotSet> slotsOf) {
         long micros = step.timeMicros();
+        for (int slot : List.copyOf(takenAhead)) {
+            if (step.unlocked().contains(slot)) {
+                takenAhead.remove(slot);
+                releases.add(new Release(rows.size(), slot, micros));
+            }
+        }
         for (int slot : List.copyOf(ahead.keySet())) {
             if (step.unlocked().contains(slot)) {
                 Objects.requireNonNull(ahead.remove(slot)).forEach(row -> rows.add(row.at(micros)));

@@ -1,14 +1,11 @@
 package dev.quorate.kv.transfer;
 
-import dev.quorate.backup.RowChange;
+import dev.quorate.backup.TickMarker;
 import dev.quorate.kv.engine.WriteSet;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.read.RecordedQuery;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +30,9 @@ final class LogRecording {
     private long completeAfterMicros = Long.MAX_VALUE;
     private boolean isFromFirstMove;
 
+    /// Whether a tick has shown that the cluster version allows references to pieces.
+    private boolean isMarked;
+
     /// From a tick that was applied since the last write; otherwise 0.
     private long archivedMicros;
 
@@ -56,8 +56,7 @@ final class LogRecording {
 
     /// Continues the recording that an earlier process has stored; null if there is none.
     static @Nullable LogRecording resume(StoredRecording stored, AtomicLong total, Keyspace keys) {
-        Map<Integer, List<RowChange>> ahead = new TreeMap<>();
-        BytesReader in = stored.load(keys.status().index(), ahead);
+        BytesReader in = stored.load(keys.status().index());
         if (in == null) {
             return null;
         }
@@ -66,7 +65,8 @@ final class LogRecording {
         recording.begunMicros = in.i64();
         recording.completeAfterMicros = in.i64();
         recording.isFromFirstMove = in.u8() == 1;
-        recording.changes.ahead().putAll(ahead);
+        recording.isMarked = in.hasMore();
+        recording.changes.resumeAhead(stored.slotsAhead());
         total.addAndGet(stored.bytes());
         return recording;
     }
@@ -84,6 +84,17 @@ final class LogRecording {
         bytesMax = limitBytes;
     }
 
+    /// Records the marker of the tick that was just applied.
+    void mark(long mark, Keyspace keys) {
+        isMarked = true;
+        changes.mark(
+                new TickMarker(
+                        ChangeRecording.closedMicros(keys),
+                        keys.status().index(),
+                        keys.status().stampMicros(),
+                        mark));
+    }
+
     /// An entry was applied and written. The recording is complete once the transactions have ended
     /// that may have written rows ahead before it began.
     void applied(Keyspace keys) {
@@ -98,25 +109,29 @@ final class LogRecording {
         dropOldest(set);
         long before = stored.bytes();
         boolean hasNoRoom = isFull() && stored.first() == stored.end();
-        List<RowChange> added = changes.take();
+        ChangeRecording.Taken added = changes.take();
         if (hasNoRoom) {
-            added.forEach(change -> dropped(change.micros()));
-            stored.skip(added.size());
+            added.rows().forEach(change -> dropped(change.micros()));
+            added.releases().forEach(release -> dropped(release.micros()));
+            stored.skip(added, set);
         } else {
             stored.append(added, ChangeRecording.closedMicros(keys), set);
         }
-        stored.writeAhead(changes.ahead(), set);
-        stored.writeHeader(
-                keys.status().index(),
-                out ->
-                        out.i64(changes.number())
-                                .i64(bytesMax)
-                                .i64(begunMicros)
-                                .i64(completeAfterMicros)
-                                .u8(isFromFirstMove ? 1 : 0),
-                set);
+        stored.writeAhead(added.ahead(), isMarked, keys.status().index(), set);
+        stored.writeHeader(keys.status().index(), this::writeFields, set);
         total.addAndGet(stored.bytes() - before);
         keys.writeWith(set);
+    }
+
+    private void writeFields(BytesWriter out) {
+        out.i64(changes.number())
+                .i64(bytesMax)
+                .i64(begunMicros)
+                .i64(completeAfterMicros)
+                .u8(isFromFirstMove ? 1 : 0);
+        if (isMarked) {
+            out.u8(1);
+        }
     }
 
     private boolean isFull() {
@@ -133,9 +148,9 @@ final class LogRecording {
                 break;
             }
             stored.drop(oldest, set);
-            total.addAndGet(-oldest.changes().length());
+            total.addAndGet(-oldest.piece().length());
             dropped(oldest.latestMicros());
-            work += CHUNK_COST_BYTES + oldest.changes().length();
+            work += CHUNK_COST_BYTES + oldest.piece().length();
         }
         archivedMicros = 0;
     }
@@ -153,18 +168,22 @@ final class LogRecording {
         long next = Math.max(from, stored.first());
         long partClosedMicros = 0;
         BytesWriter out = new BytesWriter();
-        for (long read = 0; next < stored.end() && read < query.bytesMax(); ) {
+        for (long read = 0;
+                next < Math.min(stored.end(), query.to()) && read < query.bytesMax(); ) {
             StoredRecording.Chunk chunk = stored.chunk(next);
-            if (read > 0 && chunk.changes().length() > 2 * StoredRecording.CHUNK_BYTES) {
+            if (read > 0 && chunk.piece().length() > 2 * StoredRecording.CHUNK_BYTES) {
                 break; // a large value begins a page
             }
-            RowChange.list(chunk.changes()).stream()
+            long end = Math.min(chunk.end(), query.to());
+            stored.changesOf(chunk).stream()
                     .skip(next - chunk.start())
+                    .limit(end - next)
                     .filter(change -> change.micros() > query.afterMicros())
                     .forEach(change -> change.write(out));
-            next = chunk.end();
-            read += chunk.changes().length();
-            partClosedMicros = Math.max(partClosedMicros, chunk.closedMicros());
+            next = end;
+            read += chunk.piece().length();
+            partClosedMicros =
+                    Math.max(partClosedMicros, end == chunk.end() ? chunk.closedMicros() : 0);
         }
         // changes wait in memory after a batch that the engine has refused
         boolean isPart = changes.hasRows() || (query.acceptsPart() && next < stored.end());

@@ -1,6 +1,7 @@
 package dev.quorate.kv.transfer;
 
 import dev.quorate.api.StorageFull;
+import dev.quorate.backup.ArchiveHeartbeat;
 import dev.quorate.backup.ArchiveTick;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
@@ -8,6 +9,7 @@ import dev.quorate.kv.engine.WriteSet;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.read.RecordedQuery;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +44,7 @@ public final class Recordings {
     /// Null unless the log has begun `changes`.
     private @Nullable LogRecording ofLog;
 
+    private ArchiveHeartbeat heartbeat = ArchiveHeartbeat.NONE;
     private long lastMicros;
     private long idleMicros;
 
@@ -91,6 +94,10 @@ public final class Recordings {
             end(keys);
         } else if (tick != null) {
             ofLog(keys).tick(tick.archivedMicros(), Math.min(tick.bytesMax(), roomBytes()));
+            if (tick.kind() == ArchiveTick.Kind.MARKED) {
+                ofLog(keys).mark(tick.detail(), keys);
+            }
+            heartbeat = heartbeat.after(tick, keys.status().stampMicros());
             idleMicros = 0;
         } else if (isArrival && ofLog == null) {
             ofLog(keys).tick(0, roomBytes());
@@ -144,9 +151,12 @@ public final class Recordings {
         }
     }
 
-    /// Reads the changes of the log's recording.
-    public RecordedQuery.Page read(RecordedQuery query, Keyspace keys) {
-        return ofLog == null ? RecordedQuery.Page.NONE : ofLog.read(query, keys);
+    /// Reads the changes of the log's recording, or the heartbeat.
+    public Bytes answer(RecordedQuery query, Keyspace keys) {
+        if (query.isOfHeartbeat()) {
+            return heartbeat.encode();
+        }
+        return (ofLog == null ? RecordedQuery.Page.NONE : ofLog.read(query, keys)).encode();
     }
 
     ExportRequest.Changes begin(

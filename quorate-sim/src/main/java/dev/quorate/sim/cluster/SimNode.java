@@ -138,7 +138,7 @@ public final class SimNode implements SimNetwork.Endpoint {
     }
 
     private boolean mustWait() {
-        if (!storage.mayLackData() || !invariants.hasUnsafeLoss(id)) {
+        if (world.isRecovered || !storage.mayLackData() || !invariants.hasUnsafeLoss(id)) {
             return false;
         }
         if (storage.givesUpWaiting()) {

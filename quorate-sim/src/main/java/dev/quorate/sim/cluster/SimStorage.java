@@ -126,7 +126,7 @@ public final class SimStorage {
     }
 
     /// Copies the whole directory. The returned action restores the copy.
-    Runnable copy() {
+    public Runnable copy() {
         Runnable files = disk.disk().copy();
         Runnable staged = snapshots.copy();
         TreeMap<GroupId, StoredMachine> states = new TreeMap<>(machines);

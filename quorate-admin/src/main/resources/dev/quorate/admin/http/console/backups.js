@@ -20,6 +20,8 @@ function archiveFacts(all) {
     ['Directory', archive.directory],
     ['Written by', nodeLink(writer.node)],
     ['Restorable until', archive.until ? time(archive.until) : 'the first backup is not complete'],
+    ['Can be restored', (all.restorable ?? []).length === 0 ? NONE : all.restorable.map(one =>
+      element('p', {}, `${time(one.from)} to ${one.until ? time(one.until) : 'the last segment'}`))],
     ['Lag', duration(archive.lag_seconds)],
     ['Written', bytes(archive.bytes)],
     ...(archive.problem ? [['Problem', tinted('bad', archive.problem)]] : []),

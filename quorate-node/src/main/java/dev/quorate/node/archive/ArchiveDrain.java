@@ -1,0 +1,99 @@
+package dev.quorate.node.archive;
+
+import dev.quorate.backup.ArchiveHeartbeat;
+import dev.quorate.metadata.ArchiveHole;
+import dev.quorate.metadata.RestorableRange;
+import dev.quorate.node.WholeState;
+import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.types.ClusterFeature;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Waits until all acknowledged writes can be restored, before an archive ends (rule A11). Any node
+/// can do that. Blocks.
+public record ArchiveDrain(ArchiveHost host, ArchivePlan plan, ArchiveTiming timing) {
+    /// No backup has this number.
+    private static final long MARK = -1;
+
+    /// How far the archive is.
+    ///
+    /// @param untilMicros the last moment that can be restored; 0 if none is known
+    /// @param obstacle why later writes are missing; empty if none are
+    public record Result(long untilMicros, String obstacle) {
+        /// That moment; null if none is known.
+        public @Nullable Instant moment() {
+            return untilMicros == 0 ? null : Instant.EPOCH.plus(untilMicros, ChronoUnit.MICROS);
+        }
+    }
+
+    /// Waits, at most for about a limit.
+    public Result await(Duration limit) {
+        long endNanos = host.scheduler().nanos() + limit.toNanos();
+        boolean hasHeartbeats =
+                ClusterFeature.ARCHIVE_HISTORIES.isIn(host.state().view().version());
+        long wantedMicros = Long.MAX_VALUE;
+        Result last = new Result(0, "");
+        while (true) {
+            try {
+                last = progress(hasHeartbeats, wantedMicros);
+                if (wantedMicros == Long.MAX_VALUE) {
+                    wantedMicros =
+                            hasHeartbeats ? host.groups().mark(MARK) : host.groups().present();
+                }
+            } catch (IOException | BackupFailed | WholeState.Failed failed) {
+                last =
+                        new Result(
+                                last.untilMicros(),
+                                failed instanceof WholeState.Failed
+                                        ? String.valueOf(failed.getMessage())
+                                        : host.explain(failed, plan.target()));
+            }
+            if (last.obstacle().isEmpty() || host.scheduler().nanos() - endNanos >= 0) {
+                return last;
+            }
+            host.scheduler().sleep(timing.round().toNanos() / (hasHeartbeats ? 10 : 2));
+        }
+    }
+
+    private Result progress(boolean hasHeartbeats, long wantedMicros) throws IOException {
+        ArchiveHeartbeat head = hasHeartbeats ? host.groups().heartbeat(host.self()) : storedHead();
+        Map<String, String> settings = host.state().view().settings();
+        List<RestorableRange> ranges = RestorableRange.in(settings);
+        // a writer of the release before reports only holes
+        boolean hasBackup =
+                hasHeartbeats
+                        ? !ranges.isEmpty()
+                                && ranges.getLast().isOpen()
+                                && ranges.getLast().fromMicros() >= head.sinceMicros()
+                        : ArchiveHole.in(settings).stream()
+                                .noneMatch(hole -> hole.untilMicros() == ArchiveHole.OPEN);
+        if (!hasBackup) {
+            return new Result(
+                    ranges.stream()
+                            .filter(one -> !one.isOpen())
+                            .mapToLong(RestorableRange::untilMicros)
+                            .max()
+                            .orElse(0),
+                    "no backup precedes the latest changes");
+        }
+        return new Result(
+                head.untilMicros(),
+                head.untilMicros() >= wantedMicros
+                        ? ""
+                        : "the archive does not advance; see `quorate health`");
+    }
+
+    private ArchiveHeartbeat storedHead() throws IOException {
+        ArchiveSegment.Header head = host.open(plan.target()).segments().head(0);
+        if (head == null || !head.archive().equals(plan.id())) {
+            throw new BackupFailed(
+                    "this node does not have the archive: ask the one that writes it");
+        }
+        return new ArchiveHeartbeat(0, head.untilMicros(), head.sinceMicros());
+    }
+}

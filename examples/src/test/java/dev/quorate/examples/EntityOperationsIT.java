@@ -188,6 +188,33 @@ class EntityOperationsIT {
         }
     }
 
+    record Note(String text) {}
+
+    record Memo(String words) {}
+
+    @Test
+    void aBackupIsRestoredOnlyIntoAProgramThatCanReadIt() throws Exception {
+        Path backups = directory.resolve("backups");
+        Entity<Note> before =
+                Entity.of("note", new Note(""))
+                        .onWrite(
+                                Arm.class,
+                                (note, _) -> (long) note.set(new Note("a")).text().length());
+        try (Quorate node = Quorate.startSingle(directory.resolve("old"), Entities.of(before));
+                NodeAdmin admin = admin(node)) {
+            node.entity(before, "ada").withDeadline(LIMIT).ask(new Arm());
+            await().atMost(LIMIT)
+                    .until(() -> ProgramShapes.isStored(node.metadata().view(), "note"));
+            command(0, node, admin, "backup", backups);
+        }
+        Entity<Memo> after = Entity.of("note", new Memo("")).onWrite(Arm.class, (_, _) -> 0L);
+        try (Quorate node = Quorate.startSingle(directory.resolve("new"), Entities.of(after));
+                NodeAdmin admin = admin(node)) {
+            assertThat(command(1, node, admin, "restore", backups))
+                    .contains("would misread what the backup has", "value.text is missing");
+        }
+    }
+
     record Wait() implements Read<Long> {}
 
     @Test

@@ -70,8 +70,8 @@ class BackupJobsTest {
         }
         StoredBackup files = stored(backup);
         assertThat(files.verified().keys()).isEqualTo(50);
-        assertThatThrownBy(() -> files.requireVersion(ClusterVersion.V4))
-                .hasMessageContaining("needs cluster version 5");
+        assertThatThrownBy(() -> files.requireVersion(ClusterVersion.V5))
+                .hasMessageContaining("needs cluster version 6");
 
         Path properties = backup.resolve("backup.properties");
         String description = Files.readString(properties);
@@ -111,7 +111,8 @@ class BackupJobsTest {
             first = backup(jobs, backups);
             set(node, Bytes.utf8("new"));
             second = backup(jobs, backups);
-            assertThat(ended(jobs).sentence()).contains("has 52 keys, and 300,0");
+            // one value of 300,000 bytes, compressed
+            assertThat(ended(jobs).sentence()).containsPattern("has 52 keys, and 1,\\d{3} bytes");
             Files.write(dataFiles(first).getFirst(), new byte[1]);
             third = backup(jobs, backups);
         }
@@ -263,7 +264,7 @@ class BackupJobsTest {
                 jobs.cancelBackup();
             }
             assertThat(ended(jobs).sentence()).contains("cancelled");
-            assertThat(backups).isEmptyDirectory();
+            assertThat(backups.toFile().list()).containsExactly(".owner-000000");
             backup(jobs, backups);
         }
     }
@@ -280,7 +281,7 @@ class BackupJobsTest {
             }
 
             assertThat(ended(jobs).sentence()).contains("cancelled");
-            assertThat(backups).isEmptyDirectory();
+            assertThat(backups.toFile().list()).containsExactly(".owner-000000");
         }
     }
 

@@ -318,9 +318,16 @@ final class ArchiveRun {
         ArchiveDrain.Result result = results.getFirst();
         if (!result.obstacle().isEmpty()
                 || result.untilMicros() < endMicros
-                || (!mayHaveGaps && moments.latest(result.untilMicros() - 1) == null)) {
+                || (!mayHaveGaps
+                        && moments.latest(result.untilMicros() - 1) == null
+                        && !moments.hasOnlyBackupsAfter(result.untilMicros()))) {
             throw cluster.unsafe(
-                    "the last write was at " + endMicros + ", and the drain gives " + result);
+                    "the last write was at "
+                            + endMicros
+                            + ", and the drain gives "
+                            + result
+                            + "; the bucket has "
+                            + moments);
         }
     }
 

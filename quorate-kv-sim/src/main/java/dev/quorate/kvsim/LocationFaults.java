@@ -61,6 +61,7 @@ final class LocationFaults {
     private void lose(String path) {
         var _ = bucket.lose(path);
         bank.count("lost objects");
+        bank.cluster.event(path + " is lost");
     }
 
     /// A copy of the cluster has continued the same history in a bucket of its own, without
@@ -102,6 +103,7 @@ final class LocationFaults {
                 path,
                 run.keys.encrypt(name, new ArchiveSegment(other, List.of(), List.of()).encode()));
         bank.count("foreign segments");
+        bank.cluster.event(path + " is replaced by that of a clone");
     }
 
     private void addForeignFile(String beside) {

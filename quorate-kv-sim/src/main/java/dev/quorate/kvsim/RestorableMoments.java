@@ -250,4 +250,19 @@ final class RestorableMoments {
         bank.count(isDamaged ? "found damage" : "verified backups");
         return "";
     }
+
+    /// How far each confirmed backup reaches, for a message.
+    @Override
+    public String toString() {
+        return replays()
+                .map(one ->
+                        one.base().stampMicros() + " to " + one.untilMicros() + ", " + one.end())
+                .toList()
+                .toString();
+    }
+
+    /// Whether a backup has replaced the earlier ones whose time the archive has not reached yet.
+    boolean hasOnlyBackupsAfter(long micros) {
+        return !bases().isEmpty() && bases().stream().allMatch(one -> one.stampMicros() >= micros);
+    }
 }

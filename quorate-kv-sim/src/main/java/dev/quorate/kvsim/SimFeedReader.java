@@ -2,6 +2,7 @@ package dev.quorate.kvsim;
 
 import dev.quorate.changes.ChangeFeed;
 import dev.quorate.changes.ChangesGoneException;
+import dev.quorate.changes.FeedChange;
 import dev.quorate.changes.FeedPage;
 import dev.quorate.changes.FeedTransaction;
 import dev.quorate.node.changes.ArchiveFeed;
@@ -68,6 +69,7 @@ final class SimFeedReader {
                 stored = bank.random.chance(0.3) ? transaction.position() : stored;
             }
             position = page.position();
+            bank.cluster.event("the reader is at " + position);
             stored = bank.random.chance(0.3) ? position : stored;
         } catch (ChangesGoneException _) {
             bank.count("readers that begin again");
@@ -81,6 +83,13 @@ final class SimFeedReader {
 
     private void apply(FeedTransaction transaction) {
         transaction.changes().forEach(state::apply);
+        if (!transaction.isSnapshot() || !transaction.changes().isEmpty()) {
+            bank.cluster.event(
+                    "the reader gets "
+                            + transaction.changes().stream().map(FeedChange::key).toList()
+                            + " up to "
+                            + transaction.position());
+        }
         if (transaction.isSnapshot()) {
             // older backups do not say which changes they contain
             boolean isExact = bank.cluster.firstBuild() >= ClusterFeature.ARCHIVE_HISTORIES.since();
@@ -95,6 +104,8 @@ final class SimFeedReader {
         }
         if (transaction.isPartial()) {
             bank.count("divided transactions in the feed");
+            // a repetition from an earlier position passes moments that lack this piece
+            repeatedUntil = Collections.max(List.of(repeatedUntil, transaction.time()));
             return;
         }
         last = transaction.time();

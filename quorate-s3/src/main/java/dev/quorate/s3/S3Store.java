@@ -168,6 +168,10 @@ final class S3Store implements ObjectStore {
                                             Instant.EPOCH, object.lastModified())));
                 }
                 for (CommonPrefix folder : page.commonPrefixes()) {
+                    // some servers list the marker of this folder here
+                    if (folder.prefix().length() <= prefix.length()) {
+                        continue;
+                    }
                     String name =
                             folder.prefix()
                                     .substring(prefix.length(), folder.prefix().length() - 1);

@@ -208,6 +208,7 @@ public final class SimCluster {
             all.forEach(simulation()::crash);
             world().isRecovered = true;
             copies.forEach(Runnable::run);
+            all.forEach(simulation().network::dropSentBy);
         };
     }
 

@@ -1,12 +1,16 @@
 package dev.quorate.node.archive;
 
+import dev.quorate.backup.RowChange;
 import dev.quorate.node.backup.BackupFailed;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the segments of one history in order, while the writer adds, packs and deletes some. It
@@ -220,18 +224,52 @@ public final class SegmentReader {
     }
 
     /// Rule A7. What a paused writer has left under a name that a pack had freed is true, but no
-    /// segment names it as its predecessor.
+    /// segment names it as its predecessor. It has the same changes as the pack, unlike one of a
+    /// clone.
     private boolean continues(ArchiveSegment.Header next) throws IOException {
         if (last == null || next.follows(last)) {
             return true;
         }
         ArchiveSegment.Link link = last.link();
-        return next.history() == last.history()
-                && (link == null
-                        || source.from(link.lastAfterMicros()).stream()
-                                .anyMatch(name ->
-                                        name.covers(link.lastAfterMicros())
-                                                && !name.equals(lastName)));
+        if (next.history() != last.history() || link == null) {
+            return next.history() == last.history();
+        }
+        for (SegmentName name : source.from(link.lastAfterMicros())) {
+            if (name.covers(link.lastAfterMicros()) && !name.equals(lastName)) {
+                return isConfirmedBy(name, next);
+            }
+        }
+        return false;
+    }
+
+    /// Whether another object leads to the next segment, and has the changes of the last one in the
+    /// time that both cover, as far as that still exists.
+    private boolean isConfirmedBy(SegmentName other, ArchiveSegment.Header next)
+            throws IOException {
+        ArchiveSegment first = folder.read(Objects.requireNonNull(lastName), mayBePlain);
+        ArchiveSegment second = folder.read(other, mayBePlain);
+        if (second == null
+                || (second.header().untilMicros() == next.afterMicros()
+                        && !next.follows(second.header()))) {
+            return false;
+        }
+        if (first == null) {
+            return true;
+        }
+        long afterMicros = Math.max(first.header().afterMicros(), second.header().afterMicros());
+        long untilMicros = Math.min(wholeUntil(first), wholeUntil(second));
+        Function<ArchiveSegment, Set<RowChange>> shared =
+                segment ->
+                        segment.changes().stream()
+                                .filter(change ->
+                                        change.micros() > afterMicros
+                                                && change.micros() <= untilMicros)
+                                .collect(Collectors.toSet());
+        return shared.apply(first).equals(shared.apply(second));
+    }
+
+    private static long wholeUntil(ArchiveSegment segment) {
+        return segment.header().untilMicros() - (segment.overflow().parts() == 0 ? 0 : 1);
     }
 
     private Missing missing(@Nullable SegmentName name, @Nullable ArchiveSegment found) {

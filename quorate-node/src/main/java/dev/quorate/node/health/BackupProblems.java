@@ -128,7 +128,7 @@ public final class BackupProblems {
                     Kind.ARCHIVE_STOPPED.critical(
                             "cluster",
                             "No node writes the archive in " + directory + ".",
-                            "Make the directory writable on a running node, or end the archive with"
+                            "Give a running node access to the location and its key file, or end the archive with"
                                     + " `quorate backup --stop`."));
         }
     }

@@ -15,6 +15,8 @@ import java.util.function.Predicate;
 
 /// The change feed of a node, for clients; see [RemoteCalls].
 public final class RemoteFeed {
+    private static final System.Logger LOG = System.getLogger(RemoteFeed.class.getName());
+
     private final Scheduler scheduler;
     private final ArchiveFeed feed;
 
@@ -48,7 +50,10 @@ public final class RemoteFeed {
                     new RemoteError(RemoteError.Code.INVALID, "NO_ARCHIVE " + sentence);
             case IOException _ -> new RemoteError(RemoteError.Code.TRYAGAIN, sentence);
             case IllegalArgumentException _ -> RemoteError.malformed(sentence);
-            default -> failure;
+            default -> {
+                LOG.log(System.Logger.Level.WARNING, "Reading the change feed has failed", failure);
+                yield failure;
+            }
         };
     }
 }

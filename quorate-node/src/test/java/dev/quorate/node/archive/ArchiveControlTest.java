@@ -2,11 +2,14 @@ package dev.quorate.node.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.backup.RowChange;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.archive.ArchiveControl.Effect;
 import dev.quorate.node.archive.ArchiveControl.Input;
 import dev.quorate.node.backup.ChangeSource;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -100,5 +103,33 @@ class ArchiveControlTest {
     void aNodeWithoutItsTargetKeepsTheRecordingsAlive() {
         assertThat(step(new Input.Failed("down"))).contains(new Effect.KeepRecording());
         assertThat(step(new Input.Failed("down"))).doesNotContain(new Effect.KeepRecording());
+    }
+
+    @Test
+    void aGapStaysInTheSegmentsWhileABackupPrecedesIt() {
+        step(found(1));
+        step(new Input.Missed("lost"));
+        step(round(600, true));
+        Effect.Survey check = (Effect.Survey) step(new Input.Stored()).getFirst();
+        List<BackupSurvey.Base> bases =
+                List.of(
+                        new BackupSurvey.Base(50, 60, 100, BackupSurvey.End.GAP, "lost"),
+                        new BackupSurvey.Base(600, 600, 600, BackupSurvey.End.HEAD, ""));
+        step(
+                new Input.Surveyed(
+                        new BackupSurvey(bases, false, List.of(), false, 1), "", check.inputs()));
+        nanos += Duration.ofSeconds(30).toNanos();
+
+        ChangeSource.Round next =
+                new ChangeSource.Round(
+                        List.of(new RowChange(650, Bytes.utf8("row"), null)),
+                        700,
+                        false,
+                        true,
+                        List.of());
+        Effect.Store store = (Effect.Store) step(new Input.Read(next, List.of(), false)).getLast();
+
+        assertThat(store.segment().header().gaps())
+                .containsExactly(new ArchiveSegment.Gap(HEAD_MICROS, 600, "lost"));
     }
 }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,5 +160,22 @@ class SegmentFolderTest {
                 .isEqualTo(
                         "5153454701000000000000000a00000000000000140000000269640000000000000000000000010000000000000001"
                             + "0000000000000000000000000000000f00000003726f770100000003726f7711b990b5");
+    }
+
+    /// Rule A10: otherwise the damage would be found by the restore that needs the backup.
+    @Test
+    void theChangesAfterABackupThatLacksFilesAreNotRestorable() throws IOException {
+        BackupDescription description =
+                new BackupDescription(
+                        5, "id", "cluster", 0, 20, "20", "", "", true, 0, new TreeMap<>());
+        Files.write(
+                Files.createDirectory(directory.resolve("20260105-030000"))
+                        .resolve(BackupDescription.FILE),
+                description.encode().toByteArray());
+
+        BackupSurvey survey = new ArchiveCheck().run(catalog, false, List.of(), 60);
+
+        assertThat(survey.backups()).isEmpty();
+        assertThat(survey.damaged()).singleElement().asString().contains("20260105-030000");
     }
 }

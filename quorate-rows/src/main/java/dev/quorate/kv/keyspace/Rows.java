@@ -205,6 +205,7 @@ public final class Rows {
     public static int shardOf(Bytes row) {
         boolean hasShard =
                 row.length() >= PREFIX_BYTES + VSHARD_BYTES
+                        && row.at(Long.BYTES) == GENERATIONS
                         && SHARD_KINDS.contains(row.at(GENERATION_BYTES));
         return hasShard ? row.asBuffer().getShort(PREFIX_BYTES) : -1;
     }

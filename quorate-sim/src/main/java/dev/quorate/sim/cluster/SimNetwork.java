@@ -83,6 +83,9 @@ public final class SimNetwork {
     private final Map<GroupId, NodeId> mutedReplicas = new TreeMap<>();
     private long sent;
 
+    /// The last start of each node that a snapshot of its disk has undone.
+    private final Map<NodeId, Integer> undoneBoots = new TreeMap<>();
+
     /// Counts the messages that are sent; null while they are not counted.
     public @Nullable TrafficMeter meter;
 
@@ -111,6 +114,11 @@ public final class SimNetwork {
         endpoints.add(endpoint);
         outgoing.add(new ArrayList<>());
         admissions.add(new PeerAdmission(world, endpoints, endpoints.size() - 1));
+    }
+
+    /// Drops what a node has sent so far: connections do not survive the return to a snapshot.
+    public void dropSentBy(NodeId node) {
+        undoneBoots.put(node, endpoints.get(slot(node)).incarnation());
     }
 
     /// Number of messages that the nodes have sent.
@@ -217,6 +225,9 @@ public final class SimNetwork {
     }
 
     private void deliver(NodeId from, int boot, NodeId to, List<PeerMessage> messages) {
+        if (boot <= undoneBoots.getOrDefault(from, 0)) {
+            return;
+        }
         Endpoint target = endpoints.get(slot(to));
         if (!target.isUp() || (routes == null && isCut(from, to)) || !admits(to, from, boot)) {
             return;

@@ -59,6 +59,7 @@
     <errorprone.version>2.52.0</errorprone.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
+    <jackson3.version>3.1.8</jackson3.version>
     <japicmp.version>0.24.2</japicmp.version>
     <jctools.version>4.0.5</jctools.version>
     <jedis.version>6.0.0</jedis.version>

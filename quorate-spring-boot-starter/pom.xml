@@ -17,6 +17,7 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <shedlock.version>6.10.0</shedlock.version>
     <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot4.version>4.0.10</spring-boot4.version>
     <spring-integration.version>6.5.10</spring-integration.version>
   </properties>
 
@@ -29,6 +30,10 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-listener</artifactId><optional>true</optional></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-admin</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-actuator</artifactId><version>${spring-boot.version}</version><optional>true</optional></dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId><artifactId>spring-boot-health</artifactId><version>${spring-boot4.version}</version><optional>true</optional>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><optional>true</optional></dependency>
     <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-core</artifactId><version>${shedlock.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.springframework.integration</groupId><artifactId>spring-integration-core</artifactId><version>${spring-integration.version}</version><optional>true</optional></dependency>
@@ -39,4 +44,33 @@
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <!-- the same compiled tests, with the libraries of Spring Boot 4 -->
+          <execution>
+            <id>spring-boot-4</id>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <reportNameSuffix>boot4</reportNameSuffix>
+              <classpathDependencyExcludes>
+                <exclude>org.springframework:*</exclude>
+                <exclude>org.springframework.*:*</exclude>
+                <exclude>net.javacrumbs.shedlock:*</exclude>
+              </classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot4.version}</version></dependency>
+                <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-health</artifactId><version>${spring-boot4.version}</version></dependency>
+                <dependency><groupId>org.springframework.integration</groupId><artifactId>spring-integration-core</artifactId><version>7.0.8</version></dependency>
+                <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-spring</artifactId><version>7.2.1</version></dependency>
+              </additionalClasspathDependencies>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -25,9 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class ClientFailoverIT {
     private static final int KEYS = 32;
-
-    /// Bounds the results that the small nodes must keep until the deadlines have passed.
-    private static final long PACE_NANOS = 40_000_000;
 
     private static final Duration LIMIT = Duration.ofMinutes(4);
 
@@ -104,7 +100,6 @@ class ClientFailoverIT {
                 while (isLoading.get()) {
                     assertThat(counter.ask(new Counter.Add(1))).isEqualTo(++count);
                     added.incrementAndGet();
-                    LockSupport.parkNanos(PACE_NANOS);
                 }
                 last.complete(count);
             } catch (RuntimeException | AssertionError failure) {

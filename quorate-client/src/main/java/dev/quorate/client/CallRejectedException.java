@@ -2,7 +2,8 @@ package dev.quorate.client;
 
 import dev.quorate.message.NotAppliedException;
 
-/// No attempt of a client's call was applied, and none will be; or its handler has failed.
+/// No attempt of a client's call was applied, and none will be; or its handler has failed, and was
+/// undone.
 public final class CallRejectedException extends NotAppliedException {
     private static final long serialVersionUID = 1L;
 
@@ -22,5 +23,10 @@ public final class CallRejectedException extends NotAppliedException {
     /// Whether the same call may succeed later.
     public boolean isRetryable() {
         return code.equals("TRYAGAIN") || code.equals("LIMIT");
+    }
+
+    @Override
+    public Retry retry() {
+        return isRetryable() ? Retry.SAFE : Retry.NEVER;
     }
 }

@@ -17,9 +17,16 @@ public final class ClientBatch {
     private final ClientCalls calls;
     private final List<String> words = new ArrayList<>();
     private final List<Type> replies = new ArrayList<>();
+    private @Nullable String idempotencyKey;
 
     ClientBatch(ClientCalls calls) {
         this.calls = calls;
+    }
+
+    /// Applies the batch once for all batches with the caller's own key; see [QuorateClient#once].
+    public ClientBatch once(String idempotencyKey) {
+        this.idempotencyKey = ClientCalls.requireText(idempotencyKey);
+        return this;
     }
 
     /// Adds a message to an entity.
@@ -64,7 +71,7 @@ public final class ClientBatch {
         }
         List<String> all = new ArrayList<>(List.of("Q.BATCH", Integer.toString(replies.size())));
         all.addAll(words);
-        return new ClientCommand(ClientCommand.Kind.WRITE, words.get(2), all);
+        return new ClientCommand(ClientCommand.Kind.WRITE, words.get(2), all).once(idempotencyKey);
     }
 
     private Function<RespValue, List<@Nullable Object>> decoder() {

@@ -8,14 +8,21 @@ import dev.quorate.client.core.ClientCore;
 import dev.quorate.client.core.RetriedCall;
 import dev.quorate.client.resp.RespValue;
 import dev.quorate.client.socket.ClientDriver;
+import dev.quorate.message.FailedWriteException;
 import dev.quorate.message.JsonSurrogates;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.UnknownOutcomeException;
+import dev.quorate.message.UnreadableReplyException;
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +76,7 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
         try {
             return (R) codecs.get().decode(json.text(), type);
         } catch (IllegalArgumentException undecodable) {
-            throw new IllegalStateException(
-                    "the message was executed, but " + undecodable.getMessage(), undecodable);
+            throw new UnreadableReplyException(undecodable);
         }
     }
 
@@ -79,15 +85,41 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
         CompletableFuture<CallEnd> end = new CompletableFuture<>();
         RetriedCall call =
                 driver.get(core -> core.call(command, deadline.toNanos(), end::complete));
+        return valueOf(command, await(end, () -> driver.run(core -> call.cancel())));
+    }
+
+    /// Starts an operation of the core, and waits for its reply.
+    ///
+    /// @param start gets the receiver of its end, and returns what an interrupt does
+    RespValue run(BiFunction<ClientCore, Consumer<CallEnd>, Runnable> start) {
+        CompletableFuture<CallEnd> end = new CompletableFuture<>();
+        Runnable cancel = driver.get(core -> start.apply(core, end::complete));
+        return valueOf(await(end, () -> driver.run(core -> cancel.run())));
+    }
+
+    /// Waits for a future that fails only with a [CallRejectedException].
+    static <T> T await(CompletableFuture<T> result, Runnable onInterrupt) {
         try {
-            return valueOf(end.get());
+            return result.get();
         } catch (InterruptedException interrupt) {
-            driver.run(core -> call.cancel());
+            onInterrupt.run();
             Thread.currentThread().interrupt();
             throw new UnknownOutcomeException(
                     "the thread was interrupted before the reply; a write may still be applied");
-        } catch (ExecutionException impossible) {
-            throw new IllegalStateException(impossible);
+        } catch (ExecutionException failure) {
+            throw (CallRejectedException)
+                    Objects.requireNonNull(failure.getCause()).fillInStackTrace();
+        }
+    }
+
+    /// Waits for a release within the deadline. After that it goes on in the background.
+    void awaitRelease(CompletableFuture<Void> released) {
+        try {
+            released.get(deadline.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException interrupt) {
+            Thread.currentThread().interrupt();
+        } catch (TimeoutException | ExecutionException late) {
+            // it ends with the session at the latest
         }
     }
 
@@ -102,18 +134,33 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
         }
         CompletableFuture<CallEnd> end = new CompletableFuture<>();
         CompletableFuture<R> result =
-                end.thenApplyAsync(one -> decoder.apply(valueOf(one)), driver.callbacks());
+                end.thenApplyAsync(one -> decoder.apply(valueOf(built, one)), driver.callbacks());
         RetriedCall call = driver.get(core -> core.call(built, deadline.toNanos(), end::complete));
         var unused =
                 result.whenComplete((value, failure) -> {
-                    if (result.isCancelled()) {
+                    if (failure != null && !end.isDone()) { // cancelled, or a timeout of the caller
+
                         driver.run(core -> call.cancel());
                     }
                 });
         return result;
     }
 
-    private RespValue valueOf(CallEnd end) {
+    private RespValue valueOf(ClientCommand command, CallEnd end) {
+        if (command.isWrite()
+                && end instanceof CallEnd.Replied reply
+                && reply.value() instanceof RespValue.Failure failure
+                && failure.code().equals("FAILED")) {
+            String[] kindAndCause = failure.message().split(" ", 2);
+            if (kindAndCause[0].equals("SERVICE_FAILED")) {
+                throw new FailedWriteException(kindAndCause[1], null);
+            }
+        }
+        return valueOf(end);
+    }
+
+    /// The reply, or else its exception.
+    RespValue valueOf(CallEnd end) {
         if (end instanceof CallEnd.InDoubt doubt) {
             throw new UnknownOutcomeException(doubt.sentence());
         }

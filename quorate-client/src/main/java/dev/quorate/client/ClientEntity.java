@@ -53,22 +53,7 @@ public final class ClientEntity implements Recipient {
     }
 
     private ClientCommand commandOf(Message<?> message) {
-        if (message instanceof Read) {
-            return read(message);
-        }
-        if (idempotencyKey == null) {
-            return write(message);
-        }
-        String[] encoded = calls.encode(message);
-        return ClientCommand.onKey(
-                ClientCommand.Kind.KEYED_WRITE,
-                "Q.WRITE",
-                type,
-                key,
-                encoded[0],
-                encoded[1],
-                "ONCE",
-                idempotencyKey);
+        return message instanceof Read ? read(message) : write(message).once(idempotencyKey);
     }
 
     ClientCommand write(Object message) {

@@ -80,7 +80,7 @@ record ClientFeed(ClientCalls calls, FeedFilter filter) implements ChangeFeed {
         try {
             return calls.call(
                     new ClientCommand(
-                            ClientCommand.Kind.PLAIN,
+                            ClientCommand.Kind.WAIT,
                             null,
                             Stream.concat(words.stream(), Stream.of("JSONKEYS")).toList()));
         } catch (CallRejectedException refused) {
@@ -88,7 +88,7 @@ record ClientFeed(ClientCalls calls, FeedFilter filter) implements ChangeFeed {
             if (!refused.code().equals("INVALID")) {
                 throw refused;
             }
-            return calls.call(new ClientCommand(ClientCommand.Kind.PLAIN, null, words));
+            return calls.call(new ClientCommand(ClientCommand.Kind.WAIT, null, words));
         }
     }
 

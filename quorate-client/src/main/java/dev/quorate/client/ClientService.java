@@ -8,15 +8,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A service whose formats are JSON, from a client. Immutable. Its methods throw as those of a
-/// [dev.quorate.message.Recipient]; the reason of a refusal is a [String].
+/// [dev.quorate.message.Recipient]; the reason of a refusal is a [String]. A write whose `apply`
+/// has thrown ends with a [FailedWriteException].
 ///
 /// @param <A> the answers to commands and queries
 public final class ClientService<A extends @Nullable Object> {
     private final ClientCalls calls;
     private final String name;
     private final Type answers;
+    private final @Nullable String idempotencyKey;
 
-    ClientService(ClientCalls calls, String name, Type answers) {
+    ClientService(ClientCalls calls, String name, Type answers, @Nullable String idempotencyKey) {
+        this.idempotencyKey = idempotencyKey;
         this.calls = calls;
         this.name = name;
         this.answers = answers;
@@ -24,17 +27,24 @@ public final class ClientService<A extends @Nullable Object> {
 
     /// The same service with another deadline for each call.
     public ClientService<A> withDeadline(Duration deadline) {
-        return new ClientService<A>(calls.within(deadline), name, answers);
+        return new ClientService<A>(calls.within(deadline), name, answers, idempotencyKey);
+    }
+
+    /// Lets [#write] apply a command once for all calls with the same key and this idempotency key,
+    /// for half an hour. Later calls get the first answer, whatever their command is.
+    public ClientService<A> once(String idempotencyKey) {
+        return new ClientService<A>(calls, name, answers, ClientCalls.requireText(idempotencyKey));
     }
 
     /// Applies a command to the state of a key, exactly once.
     public A write(String key, Object command) {
-        return answerOf(calls.call(at(key).write(command)));
+        return answerOf(calls.call(at(key).write(command).once(idempotencyKey)));
     }
 
     /// Like [#write], without blocking.
     public CompletableFuture<A> writeAsync(String key, Object command) {
-        return calls.<A>callAsync(() -> at(key).write(command), this::answerOf);
+        return calls.<A>callAsync(
+                () -> at(key).write(command).once(idempotencyKey), this::answerOf);
     }
 
     /// Queries the state of a key.

@@ -10,16 +10,16 @@ import dev.quorate.client.core.SessionClaim;
 import dev.quorate.client.resp.RespValue;
 import dev.quorate.client.socket.ClientDriver;
 import dev.quorate.lock.Candidacy;
+import dev.quorate.lock.Holders;
 import dev.quorate.lock.Locks;
 import dev.quorate.lock.TimedLock;
 import dev.quorate.message.Message;
-import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -36,14 +36,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Calls are retried on other nodes until their deadline. They throw a [CallRejectedException] if
 /// no attempt was applied, and an [dev.quorate.message.UnknownOutcomeException] if that is not
-/// known. Futures complete on threads that may block.
+/// known; see [dev.quorate.message.CallFailure]. Futures complete on threads that may block.
 public final class QuorateClient implements Locks, AutoCloseable {
     /// Long enough for several elections in group 0.
     private static final Duration CLAIM_DEADLINE = Duration.ofSeconds(25);
 
+    /// The least time that a connected client gives the cluster to decide on a lock, as nodes do.
+    private static final Duration TRY_DEADLINE = Duration.ofSeconds(2);
+
     private static final Duration FOREVER = Duration.ofDays(36_500);
 
     private final ClientCalls calls;
+    private final ClientEvents events;
+    private final Holders holders = new Holders();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /// A holder of a lock, a candidate or an announced instance.
@@ -51,7 +56,8 @@ public final class QuorateClient implements Locks, AutoCloseable {
     /// @param owner a node such as `n2`, or a user and its session such as `shop#17`
     public record Member(long token, String owner, String value) {}
 
-    private QuorateClient(ClientCalls calls) {
+    private QuorateClient(ClientCalls calls, ClientEvents events) {
+        this.events = events;
         this.calls = calls;
     }
 
@@ -94,8 +100,8 @@ public final class QuorateClient implements Locks, AutoCloseable {
 
         /// Another deadline for each call than 10 seconds; at most 4 minutes.
         ///
-        /// The nodes keep the result of a write until 5 seconds after its deadline, in 256 bytes
-        /// plus its size.
+        /// The nodes keep the result of a write until the client acknowledges it; before cluster
+        /// version 6, until 5 seconds after its deadline.
         public Builder deadline(Duration limit) {
             deadline = limit;
             return this;
@@ -112,7 +118,7 @@ public final class QuorateClient implements Locks, AutoCloseable {
             return this;
         }
 
-        /// Another codec than that of Jackson 2.
+        /// Another codec than that of Jackson 2 or 3.
         ///
         /// The default one cannot write records as the keys of a map.
         public Builder codec(MessageCodec messages) {
@@ -123,11 +129,13 @@ public final class QuorateClient implements Locks, AutoCloseable {
         /// Creates the client. Its first call opens the connections.
         public QuorateClient build() {
             MessageCodec own = codec;
-            Supplier<MessageCodec> codecs = own == null ? QuorateClient::jackson : () -> own;
+            Supplier<MessageCodec> codecs = own == null ? DefaultCodec::get : () -> own;
             ClientSettings settings = new ClientSettings(addresses, login, session.toMillis());
             ClientCalls.requireDeadline(deadline);
+            ClientEvents events = new ClientEvents();
             return new QuorateClient(
-                    new ClientCalls(ClientDriver.start(settings, tls), codecs, deadline));
+                    new ClientCalls(ClientDriver.start(settings, tls, events), codecs, deadline),
+                    events);
         }
 
         /// Creates the client, and waits until a node has accepted it.
@@ -145,27 +153,10 @@ public final class QuorateClient implements Locks, AutoCloseable {
         }
     }
 
-    private static final class DefaultCodec {
-        static final MessageCodec INSTANCE = new JacksonMessages();
-
-        private DefaultCodec() {}
-    }
-
-    private static MessageCodec jackson() {
-        try {
-            return DefaultCodec.INSTANCE;
-        } catch (LinkageError missing) {
-            throw new IllegalStateException(
-                    "messages need JSON: add com.fasterxml.jackson.core:jackson-databind to the"
-                            + " dependencies, or give the builder a codec",
-                    missing);
-        }
-    }
-
     /// Waits until a node replies, and returns the id of its cluster.
     public String ping(Duration limit) {
         return calls.within(limit)
-                .call(ClientCommand.of(ClientCommand.Kind.PLAIN, "Q.INFO"))
+                .call(ClientCommand.of(ClientCommand.Kind.CONTROL, "Q.INFO"))
                 .at(1)
                 .text();
     }
@@ -194,7 +185,7 @@ public final class QuorateClient implements Locks, AutoCloseable {
     ///
     /// @param answers the class of its answers
     public <A> ClientService<A> service(String name, Class<A> answers) {
-        return new ClientService<>(calls, name, answers);
+        return new ClientService<>(calls, name, answers, /* idempotencyKey= */ null);
     }
 
     /// The changes of the cluster's keys or entities, as far as this client's user may read them.
@@ -211,20 +202,25 @@ public final class QuorateClient implements Locks, AutoCloseable {
 
     /// Runs the transaction or query that the nodes have registered for this message.
     public <R extends @Nullable Object> R call(Message<R> message) {
-        Type reply = NamedJson.replyTypeOf(message.getClass());
-        return calls.decode(calls.call(commandOf(message)), reply);
+        return new ClientProcedures(calls, /* idempotencyKey= */ null).call(message);
     }
 
     /// Like [#call], without blocking.
     public <R extends @Nullable Object> CompletableFuture<R> callAsync(Message<R> message) {
-        Type reply = NamedJson.replyTypeOf(message.getClass());
-        return calls.<R>callAsync(() -> commandOf(message), json -> calls.<R>decode(json, reply));
+        return new ClientProcedures(calls, /* idempotencyKey= */ null).callAsync(message);
     }
 
-    private ClientCommand commandOf(Message<?> message) {
-        String[] encoded = calls.encode(message);
-        // the node decides what the procedure is, so a message that says Read gets an id, too
-        return ClientCommand.of(ClientCommand.Kind.WRITE, "Q.CALL", encoded[0], encoded[1]);
+    /// Lets a procedure commit once for all its calls with the caller's own key, such as an HTTP
+    /// `Idempotency-Key`. Later calls get the first result or refusal; with another message they
+    /// fail with `KEY_REUSED`. With entities the result is kept for a day, also in backups; with
+    /// services for half an hour. Needs cluster version 6.
+    public ClientProcedures once(String idempotencyKey) {
+        return new ClientProcedures(calls, ClientCalls.requireText(idempotencyKey));
+    }
+
+    /// The settings that applications keep in the cluster.
+    public RemoteSettings settings() {
+        return new RemoteSettings(calls);
     }
 
     /// The next number of a sequence. Each number is given out once, and some are skipped.
@@ -243,6 +239,17 @@ public final class QuorateClient implements Locks, AutoCloseable {
                 .number();
     }
 
+    /// Removes a sequence, if it exists, and frees its part of the quota. A later sequence of that
+    /// name begins above its numbers. Needs cluster version 6.
+    public void dropSequence(String sequence) {
+        var unused =
+                calls.call(
+                        ClientCommand.of(
+                                ClientCommand.Kind.REPEATABLE,
+                                "Q.DROP",
+                                ClientCalls.requireText(sequence)));
+    }
+
     @Override
     public RemoteLock lock(String name) throws InterruptedException {
         return tryLock(name, FOREVER).orElseThrow();
@@ -250,69 +257,37 @@ public final class QuorateClient implements Locks, AutoCloseable {
 
     @Override
     public Optional<RemoteLock> tryLock(String name, Duration limit) throws InterruptedException {
-        return RemoteLock.claim(calls, lockSpec(name, limit));
+        return RemoteLock.claim(calls, holders, lockSpec(name, limit));
     }
 
     /// Like [#lock], without blocking. Cancel the future to leave the queue.
     public CompletableFuture<RemoteLock> lockAsync(String name) {
-        return RemoteLock.claimAsync(calls, lockSpec(name, FOREVER), Optional::orElseThrow);
+        return RemoteLock.claimAsync(
+                calls, holders, lockSpec(name, FOREVER), Optional::orElseThrow);
     }
 
     /// Like [#tryLock], without blocking.
     public CompletableFuture<Optional<RemoteLock>> tryLockAsync(String name, Duration limit) {
-        return RemoteLock.claimAsync(calls, lockSpec(name, limit), lock -> lock);
+        return RemoteLock.claimAsync(calls, holders, lockSpec(name, limit), lock -> lock);
     }
 
     private SessionClaim.Spec lockSpec(String name, Duration limit) {
         Duration wait = limit.compareTo(FOREVER) < 0 ? limit : FOREVER;
         Duration reply = wait.compareTo(CLAIM_DEADLINE) < 0 ? wait : CLAIM_DEADLINE;
+        // the first call also opens the connection
+        Duration least =
+                calls.driver().get(ClientCore::hasConnected) ? TRY_DEADLINE : calls.deadline();
         return new SessionClaim.Spec(
                 SessionClaim.Kind.LOCK,
                 ClientCalls.requireText(name),
                 "",
                 wait.isNegative() ? 0 : wait.toNanos(),
-                (reply.compareTo(calls.deadline()) > 0 ? reply : calls.deadline()).toNanos());
+                (reply.compareTo(least) > 0 ? reply : least).toNanos());
     }
 
     @Override
     public Optional<TimedLock> tryLockFor(String name, Duration time) {
-        String holder = calls.driver().get(ClientCore::newId);
-        RespValue token =
-                calls.call(
-                        ClientCommand.of(
-                                ClientCommand.Kind.REPEATABLE,
-                                "Q.HOLD",
-                                ClientCalls.requireText(name),
-                                holder,
-                                time.toMillis()));
-        return token instanceof RespValue.Nil
-                ? Optional.empty()
-                : Optional.of(
-                        new HeldForTime(calls, name, holder, token.number(), new AtomicLong()));
-    }
-
-    private record HeldForTime(
-            ClientCalls calls, String name, String holder, long token, AtomicLong lastNumber)
-            implements TimedLock {
-        @Override
-        public boolean keepFor(Duration time) {
-            long number = lastNumber.incrementAndGet();
-            return calls.call(
-                                    ClientCommand.of(
-                                            ClientCommand.Kind.REPEATABLE,
-                                            "Q.KEEP",
-                                            name,
-                                            holder,
-                                            number,
-                                            time.toMillis()))
-                            .number()
-                    == 1;
-        }
-
-        @Override
-        public String toString() {
-            return "timed lock " + name;
-        }
+        return RemoteTimedLock.take(calls, ClientCalls.requireText(name), time);
     }
 
     @Override
@@ -320,24 +295,32 @@ public final class QuorateClient implements Locks, AutoCloseable {
         return enlist(SessionClaim.Kind.ELECTION, election, value);
     }
 
-    /// Announces a running instance of a service, until the result is closed or lost.
+    /// Announces a running instance of a service, until the result is closed or lost. See also
+    /// [#keepAnnounced].
     ///
     /// @param instance where to find it, such as its address
     public RemoteLock announce(String service, String instance) {
         return enlist(SessionClaim.Kind.SERVICE, service, instance);
     }
 
+    /// Like [#announce], but the instance is announced again after each loss of the session.
+    public KeptAnnouncement keepAnnounced(String service, String instance) {
+        return KeptAnnouncement.start(
+                calls, events, memberSpec(SessionClaim.Kind.SERVICE, service, instance));
+    }
+
+    private static SessionClaim.Spec memberSpec(SessionClaim.Kind kind, String name, String value) {
+        return new SessionClaim.Spec(
+                kind,
+                ClientCalls.requireText(name),
+                ClientCalls.requireText(value),
+                0,
+                CLAIM_DEADLINE.toNanos());
+    }
+
     private RemoteLock enlist(SessionClaim.Kind kind, String name, String value) {
         try {
-            return RemoteLock.claim(
-                            calls,
-                            new SessionClaim.Spec(
-                                    kind,
-                                    ClientCalls.requireText(name),
-                                    ClientCalls.requireText(value),
-                                    0,
-                                    CLAIM_DEADLINE.toNanos()))
-                    .orElseThrow();
+            return RemoteLock.claim(calls, holders, memberSpec(kind, name, value)).orElseThrow();
         } catch (InterruptedException interrupt) {
             Thread.currentThread().interrupt();
             throw new CallRejectedException(
@@ -355,17 +338,51 @@ public final class QuorateClient implements Locks, AutoCloseable {
         return members(SessionClaim.Kind.SERVICE, service);
     }
 
+    /// Follows the leader of an election. Waits for the first value.
+    public Followed<Optional<Member>> followLeader(
+            String election, Consumer<Optional<Member>> listener) {
+        return Followed.start(
+                calls,
+                "the leader of " + election,
+                membersCommand(SessionClaim.Kind.ELECTION, election),
+                all -> membersIn(all).stream().findFirst(),
+                listener);
+    }
+
+    /// Follows the announced instances of a service, the oldest first. Waits for the first value.
+    public Followed<List<Member>> followInstances(String service, Consumer<List<Member>> listener) {
+        return Followed.start(
+                calls,
+                "the instances of " + service,
+                membersCommand(SessionClaim.Kind.SERVICE, service),
+                QuorateClient::membersIn,
+                listener);
+    }
+
+    /// Follows the state of the connection, and skips no change. From now on the client connects
+    /// without a call, too.
+    public Followed<ConnectionState> followConnection(Consumer<ConnectionState> listener) {
+        Followed<ConnectionState> followed = new Followed<>("the connection", listener);
+        calls.driver().run(core -> events.add(followed, core.followState()));
+        return followed;
+    }
+
     private List<Member> members(SessionClaim.Kind kind, String name) {
-        return calls
-                .call(
-                        ClientCommand.of(
-                                ClientCommand.Kind.PLAIN,
-                                "Q.MEMBERS",
-                                kind,
-                                ClientCalls.requireText(name)))
-                .at(1)
-                .items()
-                .stream()
+        return membersIn(
+                calls.call(
+                                new ClientCommand(
+                                        ClientCommand.Kind.PLAIN,
+                                        /* key= */ null,
+                                        membersCommand(kind, name)))
+                        .at(1));
+    }
+
+    private static List<String> membersCommand(SessionClaim.Kind kind, String name) {
+        return List.of("Q.MEMBERS", kind.name(), ClientCalls.requireText(name));
+    }
+
+    private static List<Member> membersIn(RespValue all) {
+        return all.items().stream()
                 .map(one -> new Member(one.at(0).number(), one.at(1).text(), one.at(2).text()))
                 .toList();
     }
@@ -375,12 +392,15 @@ public final class QuorateClient implements Locks, AutoCloseable {
         return !isClosed.get();
     }
 
-    /// Ends all calls and watches, releases all locks, and closes the connections. It waits for the
-    /// cluster for two seconds at most.
+    /// Reports all locks and candidacies as lost, and waits up to 10 seconds until other threads
+    /// have closed them; the tasks of [#whileLeader] are interrupted. Calls still work meanwhile.
+    /// Then it ends all calls and watches, releases the locks, and closes the connections, within
+    /// two seconds. If a holder has not stopped, the locks expire with the session instead.
     @Override
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
-            calls.driver().close().join();
+            calls.driver().close(holders.stop(Holders.GRACE)).join();
+            events.close();
         }
     }
 }

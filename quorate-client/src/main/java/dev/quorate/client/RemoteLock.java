@@ -5,6 +5,7 @@ import dev.quorate.client.core.SessionClaim;
 import dev.quorate.lock.Candidacy;
 import dev.quorate.lock.EventFutures;
 import dev.quorate.lock.FencedLock;
+import dev.quorate.lock.Holders;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
@@ -13,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// A claim in the session of a client: a lock, a candidacy or an announcement. It is lost when the
 /// session cannot be renewed for two thirds of its lifetime. Thread-safe.
@@ -26,26 +27,35 @@ public final class RemoteLock implements FencedLock, Candidacy {
     private final CountDownLatch decided = new CountDownLatch(1);
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
     private final EventFutures<Void> lostFutures = EventFutures.following(lost);
+    private final Holders holders;
+    private final Holders.Claim held = new Held();
+    private final @Nullable Thread owner;
     private volatile long token;
+    private volatile boolean isWatched;
+    private volatile boolean isStopped;
 
-    private RemoteLock(ClientCalls calls, SessionClaim.Spec spec) {
+    private RemoteLock(
+            ClientCalls calls, Holders holders, SessionClaim.Spec spec, @Nullable Thread owner) {
+        this.holders = holders;
+        this.owner = owner;
         this.calls = calls;
         this.spec = spec;
     }
 
-    private static RemoteLock start(ClientCalls calls, SessionClaim.Spec spec) {
-        RemoteLock lock = new RemoteLock(calls, spec);
+    private static RemoteLock start(
+            ClientCalls calls, Holders holders, SessionClaim.Spec spec, @Nullable Thread owner) {
+        RemoteLock lock = new RemoteLock(calls, holders, spec, owner);
         calls.driver().run(core -> lock.claim.complete(core.claim(spec, lock.new Events())));
         return lock;
     }
 
     /// Waits for a claim; empty if others held the lock all the time.
-    static Optional<RemoteLock> claim(ClientCalls calls, SessionClaim.Spec spec)
+    static Optional<RemoteLock> claim(ClientCalls calls, Holders holders, SessionClaim.Spec spec)
             throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        RemoteLock lock = start(calls, spec);
+        RemoteLock lock = start(calls, holders, spec, Thread.currentThread());
         try {
             return lock.given.get();
         } catch (InterruptedException interrupt) {
@@ -60,8 +70,11 @@ public final class RemoteLock implements FencedLock, Candidacy {
     /// Like [#claim]. A lock that the future cannot take any more, after a cancellation or a
     /// timeout of the caller, is released.
     static <T> CompletableFuture<T> claimAsync(
-            ClientCalls calls, SessionClaim.Spec spec, Function<Optional<RemoteLock>, T> mapper) {
-        RemoteLock lock = start(calls, spec);
+            ClientCalls calls,
+            Holders holders,
+            SessionClaim.Spec spec,
+            Function<Optional<RemoteLock>, T> mapper) {
+        RemoteLock lock = start(calls, holders, spec, /* owner= */ null);
         CompletableFuture<T> result = lock.given.thenApplyAsync(mapper, calls.driver().callbacks());
         var unused =
                 result.whenComplete((value, failure) -> {
@@ -79,7 +92,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
 
     @Override
     public boolean isHeld() {
-        return calls.driver().get(core -> claim.join().isFirst());
+        return !isStopped && calls.driver().get(core -> claim.join().isFirst());
     }
 
     @Override
@@ -94,6 +107,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
 
     @Override
     public CompletableFuture<Void> lost() {
+        isWatched = true;
         return lostFutures.next();
     }
 
@@ -101,13 +115,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
     /// release goes on in the background.
     @Override
     public void close() {
-        try {
-            release().get(calls.deadline().toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException interrupt) {
-            Thread.currentThread().interrupt();
-        } catch (TimeoutException | ExecutionException late) {
-            // it ends with the session at the latest
-        }
+        calls.awaitRelease(release());
     }
 
     /// Like [#close], without blocking.
@@ -120,6 +128,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
         CompletableFuture<Void> released = new CompletableFuture<>();
         calls.driver().run(core -> claim.join().release(() -> released.complete(null)));
         decided.countDown();
+        holders.remove(held);
         return released;
     }
 
@@ -128,11 +137,47 @@ public final class RemoteLock implements FencedLock, Candidacy {
         return spec.kind().name().toLowerCase(Locale.ROOT) + " " + spec.name();
     }
 
+    private final class Held implements Holders.Claim {
+        @Override
+        public boolean isLost() {
+            return lost.isDone();
+        }
+
+        @Override
+        public boolean isFirst() {
+            return isHeld();
+        }
+
+        @Override
+        public boolean isWatched() {
+            return isWatched;
+        }
+
+        @Override
+        public CompletableFuture<?> reportLoss() {
+            isStopped = true;
+            decided.countDown();
+            return CompletableFuture.runAsync(
+                    () -> lost.complete(null), calls.driver().callbacks());
+        }
+
+        @Override
+        public String toString() {
+            return RemoteLock.this.toString();
+        }
+    }
+
     private final class Events implements SessionClaim.Listener {
         @Override
         public void given(long fencingToken) {
             token = fencingToken;
-            given.complete(Optional.of(RemoteLock.this));
+            if (spec.kind() == SessionClaim.Kind.SERVICE || holders.add(held, owner)) {
+                given.complete(Optional.of(RemoteLock.this));
+            } else {
+                // it ends with the session
+                given.completeExceptionally(
+                        new CallRejectedException("CLOSED", "the client is closed"));
+            }
         }
 
         @Override

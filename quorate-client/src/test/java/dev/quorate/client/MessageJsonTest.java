@@ -6,15 +6,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
+@ParameterizedClass
+@ValueSource(ints = {2, 3})
 class MessageJsonTest {
-    private final MessageCodec codec = new JacksonMessages();
+    private final MessageCodec codec;
+
+    MessageJsonTest(int jackson) {
+        codec = jackson == 2 ? new JacksonMessages() : new Jackson3Messages();
+    }
 
     sealed interface Reason {}
 
@@ -69,5 +80,45 @@ class MessageJsonTest {
 
         assertThat(codec.decode(sent, String.class)).isEqualTo(text);
         assertThat(codec.decode("{" + sent + ":1}", Map.class)).isEqualTo(Map.of(text, 1));
+    }
+
+    enum Colour {
+        RED {
+            @Override
+            public String toString() {
+                return "red";
+            }
+        }
+    }
+
+    record Everything(
+            long zebra,
+            Colour colour,
+            byte[] bytes,
+            BigDecimal price,
+            Duration time,
+            LocalDate day,
+            OffsetDateTime at,
+            Map<Integer, Reason> reasons) {}
+
+    @Test
+    void bothVersionsOfJacksonWriteTheSameJsonAndReadIt() {
+        Everything value =
+                new Everything(
+                        1,
+                        Colour.RED,
+                        new byte[] {1},
+                        new BigDecimal("1.50"),
+                        Duration.ofMillis(1_500),
+                        LocalDate.EPOCH,
+                        OffsetDateTime.parse("2026-01-01T00:00:00+02:00"),
+                        Map.of(7, new Closed()));
+        String json = new JacksonMessages().encode(value);
+
+        assertThat(codec.encode(value)).isEqualTo(json);
+        assertThat(codec.decode(json, Everything.class))
+                .usingRecursiveComparison()
+                .isEqualTo(value);
+        assertThat(codec.decode("{}", Missing.class)).isEqualTo(new Missing(0, Optional.empty()));
     }
 }

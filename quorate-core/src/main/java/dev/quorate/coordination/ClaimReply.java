@@ -3,6 +3,7 @@ package dev.quorate.coordination;
 import dev.quorate.metadata.ClaimRefusal;
 import dev.quorate.metadata.QueuedClaim;
 import java.util.List;
+import java.util.SortedMap;
 
 /// How a [ClaimRequest] has ended.
 public sealed interface ClaimReply {
@@ -11,6 +12,14 @@ public sealed interface ClaimReply {
 
     /// The claims on a name, the oldest first.
     record Queue(long version, List<QueuedClaim> claims) implements ClaimReply {}
+
+    /// A setting, and the version on which a change can depend.
+    record Setting(String value, long version) implements ClaimReply {}
+
+    /// Settings by name.
+    ///
+    /// @param version differs for different settings; at least 1
+    record Settings(long version, SortedMap<String, String> values) implements ClaimReply {}
 
     /// The state of group 0 forbids it.
     record Refused(ClaimRefusal cause, String sentence) implements ClaimReply {}

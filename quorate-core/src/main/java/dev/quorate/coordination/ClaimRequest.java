@@ -2,9 +2,11 @@ package dev.quorate.coordination;
 
 import dev.quorate.metadata.ClaimSession;
 import dev.quorate.metadata.ClientChange;
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
+import java.util.function.Predicate;
 
 /// What a client asks of a [ClaimServer]: one command of `docs/reference/client-commands.md`. The
 /// constructors throw an [IllegalArgumentException] for what must not be proposed.
@@ -29,6 +31,40 @@ public sealed interface ClaimRequest {
             ClientChange.requireNumber(number);
             ClientChange.requireText("a name", name);
             RegistryValue.requireSize(value);
+        }
+    }
+
+    /// Like a [Claim] of a lock that does not wait, but is not queued if another holder has it.
+    record Try(long session, long number, String name) implements ClaimRequest {
+        public Try {
+            ClientChange.requireNumber(number);
+            ClientChange.requireText("a name", name);
+        }
+    }
+
+    /// Replies with [ClaimReply.Settings], once they differ from a version or the limit has passed.
+    ///
+    /// @param isWanted selects the names
+    /// @param knownVersion 0 for none
+    record ReadSettings(Predicate<String> isWanted, long knownVersion, Duration limit)
+            implements ClaimRequest {}
+
+    /// Changes a setting if it still has a version. Replies with 1 if this request or an earlier
+    /// copy has made its present value, and otherwise with 0.
+    ///
+    /// @param writer identifies the copies of the request
+    record PutSetting(String name, String value, long version, Bytes writer)
+            implements ClaimRequest {
+        public PutSetting {
+            ServedSettings.requireApplicationName(name);
+            var _ = new MetadataEntry.SetClusterSetting(name, value);
+        }
+    }
+
+    /// Replies with one [ClaimReply.Setting], whose value is empty if there is none.
+    record GetSetting(String name) implements ClaimRequest {
+        public GetSetting {
+            ServedSettings.requireApplicationName(name);
         }
     }
 

@@ -5,15 +5,19 @@ import dev.quorate.metadata.ClaimSession;
 import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.ClientClaim;
 import dev.quorate.metadata.ClientTable;
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataOutcome;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
+import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.TimedHold;
 import dev.quorate.metadata.UnknownFields;
 import dev.quorate.metadata.rules.ClientRules;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Moment;
 import dev.quorate.types.NodeId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +63,7 @@ public final class ClaimServer implements CoordinationMachine {
     private final ViewConfirmation confirmation;
     private final RenewalBatches renewals;
     private final ClaimWaits waits;
+    private final ServedSettings settings;
     private final Admission openCalls = new Admission();
     private final Admission openRenewals = new Admission();
     // in the order of the calls, which becomes the order of the queues
@@ -80,6 +85,7 @@ public final class ClaimServer implements CoordinationMachine {
         confirmation = new ViewConfirmation(context, read);
         renewals = new RenewalBatches(context, confirmation);
         waits = new ClaimWaits(context, confirmation);
+        settings = new ServedSettings(context, confirmation, this::propose);
     }
 
     /// The refusal of all commands at an earlier cluster version.
@@ -122,12 +128,16 @@ public final class ClaimServer implements CoordinationMachine {
             case ClaimRequest.Open open -> open(call, open);
             case ClaimRequest.Renew renew -> renewals.add(call, renew);
             case ClaimRequest.Close(long session) -> close(call, session);
-            case ClaimRequest.Claim claim -> claim(call, claim);
+            case ClaimRequest.Claim claim -> claim(call, claim, /* isTry= */ false);
             case ClaimRequest.Await await ->
                     waits.awaitFirst(call, await.session(), await.number(), await.limit());
             case ClaimRequest.Release(long session, long number) -> release(call, session, number);
             case ClaimRequest.Members members -> waits.awaitChange(call, members);
             case ClaimRequest.Hold hold -> hold(call, hold);
+            case ClaimRequest.Try attempt -> tryLock(call, attempt);
+            case ClaimRequest.GetSetting(String name) -> settings.get(call, name);
+            case ClaimRequest.PutSetting put -> settings.put(call, put);
+            case ClaimRequest.ReadSettings read -> settings.read(call, read);
         }
     }
 
@@ -161,7 +171,21 @@ public final class ClaimServer implements CoordinationMachine {
         }
     }
 
-    private void claim(ServedCall call, ClaimRequest.Claim claim) {
+    /// A node that has not seen cluster version 6 queues the claim, and the client releases it.
+    private void tryLock(ServedCall call, ClaimRequest.Try attempt) {
+        claim(
+                call,
+                new ClaimRequest.Claim(
+                        attempt.session(),
+                        attempt.number(),
+                        QueuedClaim.LOCK,
+                        attempt.name(),
+                        Bytes.EMPTY,
+                        Duration.ZERO),
+                ClusterFeature.CLIENT_PROTOCOL_2.isIn(context.view.version()));
+    }
+
+    private void claim(ServedCall call, ClaimRequest.Claim claim, boolean isTry) {
         ClientChange.Claim entry =
                 new ClientChange.Claim(
                         call.user,
@@ -182,7 +206,13 @@ public final class ClaimServer implements CoordinationMachine {
         } else if (known != null) {
             await.run();
         } else if (!call.isFinished()) {
-            propose(call, entry, _ -> await.run());
+            propose(
+                    call,
+                    isTry
+                            ? ClientChange.RequireFree.before(
+                                    entry, claim.name(), claim.session(), claim.number())
+                            : entry,
+                    _ -> await.run());
         }
     }
 
@@ -210,7 +240,7 @@ public final class ClaimServer implements CoordinationMachine {
                 });
     }
 
-    private void propose(ServedCall call, ClientChange entry, Consumer<RetriedProposal> then) {
+    private void propose(ServedCall call, MetadataEntry entry, Consumer<RetriedProposal> then) {
         call.mayHaveEffect = true;
         long untilNanos = context.nanos + ServedCall.REPLY_NANOS;
         proposals.add(new Proposed(call, new RetriedProposal(context, entry, untilNanos), then));
@@ -230,11 +260,16 @@ public final class ClaimServer implements CoordinationMachine {
     @Override
     public void advance() {
         context.wakeNanos = Long.MAX_VALUE;
-        proposals.removeIf(this::advance);
+        // a call that continues may propose again
+        List<Proposed> open = new ArrayList<>(proposals);
+        proposals.clear();
+        open.removeIf(this::advance);
+        proposals.addAll(0, open);
         renewals.advance();
         waits.advance();
         confirmation.resume();
-        confirmation.advance(lastSerial, !waits.isEmpty());
+        settings.advance();
+        confirmation.advance(lastSerial, !waits.isEmpty() || settings.hasWaits());
     }
 
     private boolean advance(Proposed one) {

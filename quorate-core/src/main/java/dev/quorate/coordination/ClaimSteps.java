@@ -2,6 +2,7 @@ package dev.quorate.coordination;
 
 import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -41,12 +42,19 @@ final class ClaimSteps implements PendingCall.Steps {
                 context,
                 session,
                 call,
-                () ->
-                        session.claim(
-                                QueuedClaim.LOCK,
-                                lock.name(),
-                                Bytes.EMPTY,
-                                Math.min(call.replyUntilNanos, context.nanos + replyNanos)),
+                () -> {
+                    RegistryClaim claim =
+                            session.claim(
+                                    QueuedClaim.LOCK,
+                                    lock.name(),
+                                    Bytes.EMPTY,
+                                    Math.min(call.replyUntilNanos, context.nanos + replyNanos));
+                    claim.isTry =
+                            context.nanos >= call.untilNanos
+                                    && ClusterFeature.CLIENT_PROTOCOL_2.isIn(
+                                            context.view.version());
+                    return claim;
+                },
                 RegistryClaim::isFirst);
     }
 
@@ -88,7 +96,9 @@ final class ClaimSteps implements PendingCall.Steps {
                 }
             }
             case ENDED -> {
-                if (claim.failure != null) {
+                if (claim.isMissed()) {
+                    call.finish(PendingCall.MISSED);
+                } else if (claim.failure != null) {
                     call.fail(claim.failure);
                 } else {
                     hasQueuedBefore = call.mayHaveEffect;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// previous one, and only the waits on changed queues are looked at.
 final class ClaimWaits {
     /// Rights and the loss of group 0 change no view, so they are checked at this interval.
-    private static final long CHECK_NANOS = CoordinationContext.SECOND_NANOS / 4;
+    static final long CHECK_NANOS = CoordinationContext.SECOND_NANOS / 4;
 
     /// Versions fit the numbers of JavaScript.
     private static final int VERSION_BITS = 52;
@@ -83,15 +83,21 @@ final class ClaimWaits {
         return claim;
     }
 
+    /// A client that follows a queue must not get an older one than it has had (rule C11).
     void awaitChange(ServedCall call, ClaimRequest.Members members) {
         RegistryKey queue = new RegistryKey(members.kind(), members.name(), "");
-        begin(
+        Wait wait =
                 new Wait(
                         call,
                         queue,
                         /* claim= */ null,
                         members.knownVersion(),
-                        untilNanos(call, members.limit())));
+                        untilNanos(call, members.limit()));
+        if (members.knownVersion() == 0) {
+            begin(wait);
+        } else {
+            confirmation.when(call, () -> begin(wait));
+        }
     }
 
     private static long untilNanos(ServedCall call, Duration limit) {
@@ -162,7 +168,12 @@ final class ClaimWaits {
             hash = (hash + claim.token()) * 0x9e3779b97f4a7c15L;
             hash ^= hash >>> 29;
         }
-        return new ClaimReply.Queue(1 + (hash >>> (Long.SIZE - VERSION_BITS)), claims);
+        return new ClaimReply.Queue(versionOf(hash), claims);
+    }
+
+    /// The version of a content with this hash; at least 1.
+    static long versionOf(long hash) {
+        return 1 + (hash >>> (Long.SIZE - VERSION_BITS));
     }
 
     void advance() {

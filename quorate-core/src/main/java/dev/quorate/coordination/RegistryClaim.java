@@ -1,5 +1,7 @@
 package dev.quorate.coordination;
 
+import dev.quorate.metadata.ClaimRefusal;
+import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.Leftovers;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.RegistryChange;
@@ -29,6 +31,9 @@ final class RegistryClaim {
 
     /// Why the value was not created; null unless that has failed.
     CallResult.@Nullable Refused failure;
+
+    /// Whether it must exist only if it is first at once (rule C8).
+    boolean isTry;
 
     private final CoordinationContext context;
     private final Bytes content;
@@ -69,8 +74,19 @@ final class RegistryClaim {
     private MetadataEntry entry() {
         MetadataEntry entry =
                 new RegistryChange.Put(key, content, context.self, RegistryChange.ABSENT);
+        if (isTry) {
+            return ClientChange.RequireFree.before(
+                    entry, key.name(), /* session= */ 0, /* number= */ 0);
+        }
         // a late copy would count as another party; other kinds can wait for the session's sweep
         return key.kind().equals(Leftovers.BARRIER) ? context.once(entry, untilNanos) : entry;
+    }
+
+    /// Whether group 0 has refused a try, because another holder has the lock.
+    boolean isMissed() {
+        return put != null
+                && put.isRefused()
+                && ClaimRefusal.in(put.refusal().outcome().sentence()) == ClaimRefusal.HELD;
     }
 
     /// Whether the claim depends on the present session.

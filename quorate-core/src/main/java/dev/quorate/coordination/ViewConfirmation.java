@@ -53,6 +53,15 @@ final class ViewConfirmation {
                         Math.max(confirmed.nanos, mark.nanos));
     }
 
+    /// Like [#await], but continues at once if the view covers the call already.
+    void when(ServedCall call, Runnable then) {
+        if (covers(call)) {
+            then.run();
+        } else {
+            await(call, then);
+        }
+    }
+
     /// Continues a call when the view [#covers] it, or fails it.
     void await(ServedCall call, Runnable then) {
         parked.add(new Parked(call, then));

@@ -6,9 +6,10 @@ import dev.quorate.read.GroupQuery;
 import dev.quorate.session.GroupEntry;
 import dev.quorate.session.ResultBudget;
 import dev.quorate.session.SessionKey;
+import dev.quorate.transaction.SlotQuery;
 import dev.quorate.transaction.TransactionEntry;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
-import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
 import dev.quorate.wire.PeerMessage;
 import java.util.ArrayList;
@@ -121,9 +122,12 @@ final class Admission {
         if (lock.slots().vshards().contains(home)) {
             keys.add(SessionKey.ofDecision(lock.attempt()));
         }
-        if (lock.queries().stream()
-                .anyMatch(one -> GroupQuery.decode(one) instanceof GroupQuery.Slots)) {
-            keys.add(SessionKey.of(new RequestId(0, 0), home));
+        for (Bytes query : lock.queries()) {
+            if (GroupQuery.decode(query)
+                            instanceof GroupQuery.Slots(SlotQuery.KeptResult(Bytes name))
+                    && name.length() == SessionKey.BYTES) {
+                keys.add(SessionKey.decode(name));
+            }
         }
         return keys;
     }

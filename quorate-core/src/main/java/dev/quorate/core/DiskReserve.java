@@ -165,7 +165,11 @@ final class DiskReserve {
             case null -> mayGrow.test(write.payload());
             case GroupEntry.SessionWrite once -> mayGrow.test(once.command());
             case GroupEntry.Move(ShardChange change) -> change instanceof ShardChange.Load;
-            case GroupEntry.Transaction _, GroupEntry.Check _, GroupEntry.Malformed _ -> false;
+            case GroupEntry.Transaction _,
+                    GroupEntry.Acknowledge _,
+                    GroupEntry.Check _,
+                    GroupEntry.Malformed _ ->
+                    false;
         };
     }
 

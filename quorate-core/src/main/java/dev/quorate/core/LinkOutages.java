@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.types.GroupId;
+import dev.quorate.types.MarkedCause;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import java.time.Instant;
@@ -12,7 +13,6 @@ import java.util.TreeSet;
 
 /// Keeps since when each link of a node is down, and explains errors by a lost quorum.
 public final class LinkOutages {
-    private static final String NO_QUORUM = " has no quorum: ";
 
     private final NodeId self;
     private final long startedMicros;
@@ -22,12 +22,6 @@ public final class LinkOutages {
     LinkOutages(NodeId self, long startedMicros) {
         this.self = self;
         this.startedMicros = startedMicros;
-    }
-
-    /// The part of an error message that describes a lost quorum; empty if there is none.
-    public static String quorumIn(String sentence) {
-        int at = sentence.indexOf(NO_QUORUM);
-        return at < 0 ? "" : sentence.substring(sentence.lastIndexOf(' ', at - 1) + 1);
     }
 
     void changed(NodeId peer, boolean up, long wallMicros) {
@@ -52,7 +46,7 @@ public final class LinkOutages {
                         .sorted()
                         .toList();
         int tolerated = (voters.size() - 1) / 2;
-        if (missing.size() <= tolerated || sentence.contains(NO_QUORUM)) {
+        if (missing.size() <= tolerated || MarkedCause.NO_QUORUM.isIn(sentence)) {
             return sentence;
         }
         long micros =
@@ -64,7 +58,7 @@ public final class LinkOutages {
         return sentence
                 + "; "
                 + group
-                + NO_QUORUM
+                + MarkedCause.NO_QUORUM.marker()
                 + self
                 + " cannot reach "
                 + String.join(", ", missing.stream().map(NodeId::toString).toList())

@@ -315,7 +315,8 @@ final class Request {
     boolean followsLeader() {
         return switch (entry) {
             case null -> kind() == Kind.READ;
-            case GroupEntry.SessionWrite _, GroupEntry.Transaction _ -> true;
+            case GroupEntry.SessionWrite _, GroupEntry.Transaction _, GroupEntry.Acknowledge _ ->
+                    true;
             case GroupEntry.Move _, GroupEntry.Check _, GroupEntry.Malformed _ -> false;
         };
     }

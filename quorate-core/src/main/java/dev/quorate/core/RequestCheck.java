@@ -97,6 +97,7 @@ final class RequestCheck {
             case GroupEntry.Transaction(TransactionEntry.Lock lock) when !lock.locks().isWhole() ->
                     ClusterFeature.KEY_LOCKS.since();
             case GroupEntry.Transaction _ -> ClusterFeature.TRANSACTIONS.since();
+            case GroupEntry.Acknowledge _ -> ClusterFeature.CLIENT_PROTOCOL_2.since();
             case GroupEntry.Check _ -> CheckEntry.VERSION;
             case GroupEntry.Malformed _ -> StateMachineFactory.UNKNOWN_VERSION;
         };
@@ -124,7 +125,11 @@ final class RequestCheck {
                         request.query() instanceof GroupQuery.Malformed query
                                 ? query.cause()
                                 : null;
-                case GroupEntry.SessionWrite _, GroupEntry.Move _, GroupEntry.Transaction _ -> null;
+                case GroupEntry.SessionWrite _,
+                        GroupEntry.Acknowledge _,
+                        GroupEntry.Move _,
+                        GroupEntry.Transaction _ ->
+                        null;
                 case GroupEntry.Check _ ->
                         "not a session write: only a group's leader begins a check";
                 case GroupEntry.Malformed entry -> entry.cause();

@@ -79,7 +79,10 @@ final class ResultDigest {
             // the verdict alone, because only the leader adds the first values of a grant
             case GroupEntry.Transaction _ when result instanceof EntryResult.Value(Bytes answer) ->
                     addHash(Digests.NO_VSHARD, answer.at(0));
-            case GroupEntry.Transaction _, GroupEntry.Check _, GroupEntry.Malformed _ ->
+            case GroupEntry.Transaction _,
+                    GroupEntry.Acknowledge _,
+                    GroupEntry.Check _,
+                    GroupEntry.Malformed _ ->
                     addHash(Digests.NO_VSHARD, hash(null, result));
         }
     }

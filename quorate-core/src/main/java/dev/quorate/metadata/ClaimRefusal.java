@@ -1,5 +1,7 @@
 package dev.quorate.metadata;
 
+import dev.quorate.types.MarkedCause;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Why a [ClientChange] is rejected. Only the sentence of a rejection reaches the proposer's node,
@@ -17,7 +19,7 @@ public enum ClaimRefusal {
     NUMBER_IN_USE(MetadataOutcome.Code.INVALID),
     /// A quota is used up.
     LIMIT(MetadataOutcome.Code.LIMIT_REACHED),
-    /// Another holder has the timed lock.
+    /// Another holder has the timed lock, or the lock that was tried.
     HELD(MetadataOutcome.Code.CONFLICT),
     /// The entry was under way for too long.
     LATE(MetadataOutcome.Code.STALE);
@@ -30,13 +32,15 @@ public enum ClaimRefusal {
 
     /// The rejection with this cause.
     public MetadataOutcome.Rejected because(String sentence) {
-        return new MetadataOutcome.Rejected(code, name() + ": " + sentence);
+        return new MetadataOutcome.Rejected(
+                code, new MarkedCause.Coded(name(), sentence).sentence());
     }
 
     /// The cause of a rejection; null if it has none of these.
     public static @Nullable ClaimRefusal in(String sentence) {
+        MarkedCause.Coded coded = MarkedCause.codeIn(sentence);
         for (ClaimRefusal refusal : values()) {
-            if (sentence.startsWith(refusal.name() + ": ")) {
+            if (coded != null && coded.code().equals(refusal.name())) {
                 return refusal;
             }
         }
@@ -45,6 +49,6 @@ public enum ClaimRefusal {
 
     /// The sentence of a rejection with this cause, without the cause.
     public String detail(String sentence) {
-        return sentence.substring(name().length() + 2);
+        return Objects.requireNonNull(MarkedCause.codeIn(sentence)).detail();
     }
 }

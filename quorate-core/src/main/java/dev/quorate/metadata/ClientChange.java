@@ -72,6 +72,24 @@ public sealed interface ClientChange extends RegistryChange {
         }
     }
 
+    /// Rejects its batch if the lock has a holder other than this claim (rule C8). Needs cluster
+    /// version 6.
+    ///
+    /// @param session with `number`, the claim of a client that follows in the batch; 0 for a node
+    record RequireFree(String name, long session, long number, UnknownFields unknown)
+            implements ClientChange {
+        public RequireFree {
+            requireText("a name", name);
+        }
+
+        /// The batch that queues a claim only if it is first at once.
+        public static MetadataEntry before(
+                MetadataEntry claim, String name, long session, long number) {
+            return new MetadataEntry.Batch(
+                    List.of(new RequireFree(name, session, number, UnknownFields.NONE), claim));
+        }
+    }
+
     /// Removes a claim, and refuses its number from now on.
     record Release(String user, long session, long number, UnknownFields unknown)
             implements ClientChange {
@@ -100,6 +118,10 @@ public sealed interface ClientChange extends RegistryChange {
             long sentMicros,
             UnknownFields unknown)
             implements ClientChange {
+        /// The number with which a holder gives up a request whose reply it has not got. From
+        /// cluster version 6 on, it also refuses that request if it comes later.
+        public static final long ABANDON = Long.MAX_VALUE;
+
         public Hold {
             requireText("a name", name);
             requireText("a holder", holder);

@@ -77,8 +77,11 @@ public final class ClientTable {
         static final Claims NONE = new Claims(SortedTable.empty(), SortedTable.empty());
     }
 
-    private record Holds(SortedTable<Key, TimedHold> byHolder, SortedTable<Key, TimedHold> byAge) {
-        static final Holds NONE = new Holds(SortedTable.empty(), SortedTable.empty());
+    private record Holds(
+            SortedTable<Key, TimedHold> byHolder,
+            SortedTable<Key, TimedHold> byAge,
+            long forgottenMicros) {
+        static final Holds NONE = new Holds(SortedTable.empty(), SortedTable.empty(), 0);
 
         /// The newest of a name comes first.
         static Key ageOf(TimedHold hold) {
@@ -193,9 +196,15 @@ public final class ClientTable {
     }
 
     /// The used part of the fullest quota or share, from 0 to 1.
-    double used() {
-        double fullest = quotas.all.part();
-        for (Usage user : quotas.byUser.values()) {
+    ///
+    /// @param endedMicros timed locks that have ended by then do not count
+    double used(long endedMicros) {
+        Quotas live = quotas;
+        for (TimedHold hold : holds()) {
+            live = hold.isHeld(endedMicros) ? live : live.plus(hold.user(), 0, -hold.bytes());
+        }
+        double fullest = live.all.part();
+        for (Usage user : live.byUser.values()) {
             fullest = Math.max(fullest, user.part() * SHARES);
         }
         return Math.min(1, fullest);
@@ -272,7 +281,8 @@ public final class ClientTable {
                 claims,
                 new Holds(
                         holds.byHolder.with(Key.ofHolder(hold.name(), hold.holder()), hold),
-                        holds.byAge.with(Holds.ageOf(hold), hold)),
+                        holds.byAge.with(Holds.ageOf(hold), hold),
+                        holds.forgottenMicros),
                 isNew ? quotas.plus(hold.user(), 0, hold.bytes()) : quotas);
     }
 
@@ -283,8 +293,26 @@ public final class ClientTable {
                 claims,
                 new Holds(
                         holds.byHolder.without(Key.ofHolder(hold.name(), hold.holder())),
-                        holds.byAge.without(Holds.ageOf(hold))),
+                        holds.byAge.without(Holds.ageOf(hold)),
+                        holds.forgottenMicros),
                 quotas.plus(hold.user(), 0, -hold.bytes()));
+    }
+
+    /// A copy without the record of an ended lock, before its time.
+    public ClientTable forgetting(TimedHold ended) {
+        return without(ended).withForgotten(Math.max(holds.forgottenMicros, ended.endsAtMicros()));
+    }
+
+    /// The latest end of a lock whose record was removed before its time; 0 for none. A request
+    /// from before then may be a copy of that lock's.
+    public long forgottenMicros() {
+        return holds.forgottenMicros;
+    }
+
+    /// A copy with another [#forgottenMicros].
+    public ClientTable withForgotten(long micros) {
+        return new ClientTable(
+                sessions, claims, new Holds(holds.byHolder, holds.byAge, micros), quotas);
     }
 
     /// Reports the claims that only one of two tables has.
@@ -298,6 +326,7 @@ public final class ClientTable {
         return this == other
                 || (other instanceof ClientTable that
                         && sessions.lastId == that.sessions.lastId
+                        && holds.forgottenMicros == that.holds.forgottenMicros
                         && claims.byNumber.equals(that.claims.byNumber)
                         && holds.byHolder.equals(that.holds.byHolder)
                         && sessions.byId.equals(that.sessions.byId));

@@ -3,6 +3,7 @@ package dev.quorate.metadata;
 import dev.quorate.types.ClusterId;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Settings that this library defines, and their rules. Other settings are free text.
@@ -56,6 +57,11 @@ public final class ClusterSettings {
     public static final int COUNT_MAX = 1024;
 
     private ClusterSettings() {}
+
+    /// Whether a name belongs to applications, and not to Quorate, whose settings include users.
+    public static boolean isOfApplication(String key) {
+        return Stream.of("cluster.", "admin.", "redis.", "tables.").noneMatch(key::startsWith);
+    }
 
     /// The reason why the setting cannot be written; null if it can.
     public static MetadataOutcome.@Nullable Rejected refusal(

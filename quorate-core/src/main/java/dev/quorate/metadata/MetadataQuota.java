@@ -1,12 +1,14 @@
 package dev.quorate.metadata;
 
+import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.MarkedCause;
 import java.util.Locale;
 
 /// What applications can use up in group 0. Each quota is filled and freed independently.
 public enum MetadataQuota {
     /// The registry; without sequences from cluster version 5 on.
     LOCKS("Close the locks, candidacies and announcements that are not needed."),
-    SEQUENCES("Drop unused sequences with sequences().drop."),
+    SEQUENCES(MarkedCause.SEQUENCES_FULL.marker()),
     LEASES("Close the leases that are not needed."),
     DRAINS(
             "End the drains of dropped objects with leases().allow; otherwise they last 50"
@@ -53,7 +55,13 @@ public enum MetadataQuota {
                                             .count()
                             / DescriptorTable.drainsMax(view.version());
             case SETTINGS -> (double) view.settings().size() / ClusterSettings.COUNT_MAX;
-            case CLIENTS -> view.registry().clients().used();
+            case CLIENTS ->
+                    view.registry()
+                            .clients()
+                            .used(
+                                    ClusterFeature.CLIENT_PROTOCOL_2.isIn(view.version())
+                                            ? nowMicros
+                                            : Long.MIN_VALUE);
             case CATALOG -> (double) view.catalog().bytes() / CatalogHistory.BYTES_MAX;
         };
     }

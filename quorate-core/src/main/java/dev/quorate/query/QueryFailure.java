@@ -1,11 +1,11 @@
 package dev.quorate.query;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.types.MarkedCause;
 
 /// Ends a query on the node that runs it. The caller gets the same outcome.
 public final class QueryFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    private static final String TOO_LARGE = "the result of one node exceeds ";
 
     private final transient Outcome.Rejected outcome;
 
@@ -34,12 +34,14 @@ public final class QueryFailure extends RuntimeException {
     public static QueryFailure resultTooLarge(long bytesMax) {
         return permanent(
                 Outcome.Code.REFUSED,
-                TOO_LARGE + bytesMax + " bytes; ask for fewer or smaller values");
+                MarkedCause.RESULT_TOO_LARGE.marker()
+                        + bytesMax
+                        + " bytes; ask for fewer or smaller values");
     }
 
     /// Whether a query has ended with [#resultTooLarge], on a node of any release.
     public static boolean isResultTooLarge(Outcome.Rejected outcome) {
-        return outcome.sentence().contains(TOO_LARGE);
+        return MarkedCause.RESULT_TOO_LARGE.isIn(outcome.sentence());
     }
 
     /// The code, the retry class and the message.

@@ -72,6 +72,7 @@ final class ReplayedReplica implements AutoCloseable {
                     replayMove(entry, change.step(), beforeHandOver);
             case GroupEntry.SessionWrite _,
                     GroupEntry.Transaction _,
+                    GroupEntry.Acknowledge _,
                     GroupEntry.Check _,
                     GroupEntry.Malformed _ ->
                     apply(entry);

@@ -5,6 +5,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.MarkedCause;
 
 /// The answer of a service to a command or a query.
 public sealed interface ServiceAnswer {
@@ -17,18 +18,14 @@ public sealed interface ServiceAnswer {
     ///
     /// @param sentence the reason
     record Refused(String sentence) implements ServiceAnswer {
-        /// The answer after an unexpected exception. Its first words are part of the format.
+        /// The answer after an unexpected exception.
         static Refused failure(String service, Throwable cause) {
-            return new Refused(failurePrefix(service) + UserCode.describe(cause));
+            return new Refused(MarkedCause.serviceFailure(service, UserCode.describe(cause)));
         }
 
         /// Whether the service has failed instead of refusing, so that its state may have changed.
         public boolean isFailureOf(String service) {
-            return sentence.startsWith(failurePrefix(service));
-        }
-
-        private static String failurePrefix(String service) {
-            return "the service " + service + " threw ";
+            return MarkedCause.isServiceFailure(service, sentence);
         }
     }
 

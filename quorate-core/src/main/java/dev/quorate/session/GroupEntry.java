@@ -28,6 +28,9 @@ public sealed interface GroupEntry {
     /// A step of a transaction.
     record Transaction(TransactionEntry step) implements GroupEntry {}
 
+    /// A client frees the results of its writes.
+    record Acknowledge(Acknowledgement results) implements GroupEntry {}
+
     /// A position at which replicas are compared or repaired.
     record Check(CheckEntry mark) implements GroupEntry {}
 
@@ -46,6 +49,7 @@ public sealed interface GroupEntry {
                 case MOVE -> new Move(ShardChange.decode(payload));
                 case TRANSACTION -> new Transaction(TransactionEntry.decode(payload));
                 case CHECK -> new Check(CheckEntry.decode(payload));
+                case ACKNOWLEDGEMENT -> new Acknowledge(Acknowledgement.decode(payload));
             };
         } catch (IllegalArgumentException malformed) {
             return new Malformed(
@@ -74,7 +78,7 @@ public sealed interface GroupEntry {
                             ? activate.afterMicros()
                             : 0;
             case Transaction(TransactionEntry step) -> step.timeMicros();
-            case SessionWrite _, Check _, Malformed _ -> 0;
+            case SessionWrite _, Acknowledge _, Check _, Malformed _ -> 0;
         };
     }
 

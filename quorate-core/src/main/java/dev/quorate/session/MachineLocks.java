@@ -324,6 +324,9 @@ public final class MachineLocks {
             return TransactionAnswer.of(Verdict.OVER);
         }
         Bytes result = sessions.result(key);
+        if (result == null && sessions.isAcknowledged(key)) {
+            return TransactionAnswer.of(Verdict.OVER);
+        }
         return result == null
                 ? TransactionAnswer.of(Verdict.LOST)
                 : new TransactionAnswer(Verdict.DONE, index, stampMicros, 0, List.of(result));

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// separate budgets, so that neither kind blocks the other. Not thread-safe.
 public final class ResultBudget {
     /// Sessions get this fraction of the budget of request ids, in addition.
-    private static final int SESSION_SHARE = 4;
+    public static final int SESSION_SHARE = 4;
 
     /// A group with less than this is not refused because of other groups.
     private static final long GROUP_BYTES_MIN = 64 << 10;

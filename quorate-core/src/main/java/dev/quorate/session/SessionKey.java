@@ -2,10 +2,13 @@ package dev.quorate.session;
 
 import dev.quorate.transaction.Attempt;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.Checksums;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
 
 /// Identity of a session write, the same at every attempt.
 ///
@@ -24,10 +27,71 @@ public record SessionKey(
     /// Length of [#encode()].
     public static final int BYTES = 4 + 8 + 8 + 8 + 8;
 
+    /// The highest number of a write in a series.
+    public static final long NUMBER_MAX = (1L << 62) - 1;
+
+    /// Added to the number of a write in a series; no session counts that far.
+    private static final long IN_SERIES = 1L << 62;
+
+    /// The key of a write whose result the client frees with an [Acknowledgement].
+    ///
+    /// @param number from 1 to [#NUMBER_MAX]
+    public static SessionKey inSeries(
+            VShardId shard, long seriesHigh, long seriesLow, long number, long notAfterMicros) {
+        return new SessionKey(
+                shard.value(), seriesHigh, seriesLow, IN_SERIES + number, notAfterMicros);
+    }
+
+    /// The key of a fence, which refuses the writes of a series up to a number (rule C7).
+    static SessionKey ofFence(int vShard, Acknowledgement upTo, long notAfterMicros) {
+        return new SessionKey(
+                vShard,
+                upTo.seriesHigh(),
+                upTo.seriesLow(),
+                -(IN_SERIES + upTo.upTo()),
+                notAfterMicros);
+    }
+
+    /// Whether the key is from [#inSeries].
+    boolean isInSeries() {
+        return sequence > IN_SERIES;
+    }
+
+    /// Whether the key is from [#ofFence].
+    boolean isFence() {
+        return sequence < -IN_SERIES;
+    }
+
+    /// The number of a write in a series, or the last one that a fence refuses.
+    long number() {
+        return Math.abs(sequence) - IN_SERIES;
+    }
+
     /// The key of a write that any client may repeat with this id.
     public static SessionKey of(RequestId id, VShardId shard) {
         return new SessionKey(
                 shard.value(), id.high(), id.low(), /* sequence= */ 0, id.expiresAtMicros());
+    }
+
+    /// The key of a write with an idempotency key, whose result lasts as that of a [RequestId].
+    ///
+    /// @param scope such as the name of a service, and the key that is written
+    public static SessionKey ofIdempotencyKey(
+            VShardId shard, List<String> scope, String idempotencyKey, long nowMicros) {
+        BytesWriter name = new BytesWriter().text(idempotencyKey);
+        scope.forEach(name::text);
+        ByteBuffer hash = Checksums.sha256(name.finish()).asBuffer();
+        return new SessionKey(
+                shard.value(),
+                hash.getLong(),
+                hash.getLong(),
+                /* sequence= */ 0,
+                nowMicros + RequestId.VALID_MICROS);
+    }
+
+    /// The key without the time limit: an attempt with another time limit is still the same write.
+    public SessionKey identity() {
+        return new SessionKey(vShard, clientHigh, clientLow, sequence, 0);
     }
 
     /// The key under which the home of an attempt keeps its decision (rule R28).

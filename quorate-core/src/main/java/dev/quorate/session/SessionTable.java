@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// The results of session writes that a group keeps (rule R20).
 ///
 /// Depends only on the log, not on how it is split into batches: a row exists from the entry that
-/// created it until log time passes its not-after time. Rows are never evicted to make room; new
-/// writes are refused instead while there are too many.
+/// created it until log time passes its not-after time, or its client acknowledges it (rule C7).
+/// Rows are never evicted to make room; new writes are refused instead while there are too many.
 public final class SessionTable {
     /// Longest time for which a result is kept, in microseconds.
     public static final long WINDOW_MICROS_MAX = 3_600_000_000L;
@@ -26,7 +26,7 @@ public final class SessionTable {
     public static final int ROW_BYTES = 256;
 
     /// A write and its result, in one object because there may be millions. Rows are equal if they
-    /// are about the same write, whatever their time limits.
+    /// are about the same write, whatever their time limits; fences must have the same one.
     private static final class Row {
         final int vShard;
         final long clientHigh;
@@ -53,7 +53,8 @@ public final class SessionTable {
                     && clientHigh == that.clientHigh
                     && clientLow == that.clientLow
                     && sequence == that.sequence
-                    && vShard == that.vShard;
+                    && vShard == that.vShard
+                    && (notAfterMicros == that.notAfterMicros || !key().isFence());
         }
 
         @Override
@@ -70,16 +71,29 @@ public final class SessionTable {
                     .thenComparingLong(row -> row.clientLow)
                     .thenComparingInt(row -> row.vShard);
 
+    private static final Comparator<Remembered> BY_NAME =
+            Comparator.comparing(row -> row.name().asBuffer());
+
     /// The rows that share a budget.
     private static final class Pool {
         // also has rows that have left with their vShard
         final PriorityQueue<Row> expiring = new PriorityQueue<>(BY_EXPIRY);
+        final SeriesIndex series = new SeriesIndex();
         int count;
         long bytes;
         long lastExpiryMicros;
 
         long firstExpiryMicros() {
-            return expiring.isEmpty() ? Long.MAX_VALUE : expiring.element().notAfterMicros;
+            return Math.min(
+                    series.firstExpiryMicros(),
+                    expiring.isEmpty() ? Long.MAX_VALUE : expiring.element().notAfterMicros);
+        }
+
+        /// Takes the key that expires first; there must be one.
+        SessionKey takeFirstToExpire() {
+            return series.firstExpiryMicros() == firstExpiryMicros()
+                    ? series.firstToExpire()
+                    : expiring.remove().key();
         }
 
         KeptResults.Usage usage() {
@@ -103,8 +117,26 @@ public final class SessionTable {
         }
     }
 
-    /// The results of writes to a vShard.
+    /// The results of writes to a vShard, and the fences that must move with it.
     List<Remembered> resultsOf(VShardId vshard) {
+        List<Remembered> results = rowsOf(vshard);
+        for (Row row : byVShard.getOrDefault(SessionKey.NO_VSHARD, Map.of()).values()) {
+            if (row.key().isFence()) {
+                SessionKey own =
+                        new SessionKey(
+                                vshard.value(),
+                                row.clientHigh,
+                                row.clientLow,
+                                row.sequence,
+                                row.notAfterMicros);
+                results.add(new Remembered(own.encode(), Bytes.EMPTY));
+            }
+        }
+        results.sort(BY_NAME);
+        return results;
+    }
+
+    private List<Remembered> rowsOf(VShardId vshard) {
         List<Remembered> results = new ArrayList<>();
         for (Row row : byVShard.getOrDefault(vshard.value(), Map.of()).values()) {
             Bytes result = row.result;
@@ -112,8 +144,35 @@ public final class SessionTable {
                 results.add(new Remembered(row.key().encode(), result));
             }
         }
-        results.sort((a, b) -> a.name().asBuffer().compareTo(b.name().asBuffer()));
+        results.sort(BY_NAME);
         return results;
+    }
+
+    /// Removes the results that a client has acknowledged, and the fences that the new one
+    /// replaces.
+    ///
+    /// @param forget receives their names
+    /// @return the fence to keep instead, for as long as any of them; null if nothing was removed
+    @Nullable SessionKey acknowledge(Acknowledgement upTo, List<Bytes> forget) {
+        List<SessionKey> removed = new ArrayList<>(sessions.series.resultsUpTo(upTo));
+        if (removed.isEmpty()) {
+            return null;
+        }
+        sessions.series.fencesOf(upTo.seriesHigh(), upTo.seriesLow()).stream()
+                .filter(fence -> fence.number() <= upTo.upTo())
+                .forEach(removed::add);
+        long notAfterMicros = 0;
+        for (SessionKey key : removed) {
+            delete(key);
+            forget.add(key.encode());
+            notAfterMicros = Math.max(notAfterMicros, key.notAfterMicros());
+        }
+        return SessionKey.ofFence(SessionKey.NO_VSHARD, upTo, notAfterMicros);
+    }
+
+    /// Whether the client has acknowledged this write, so that a copy of it must be refused.
+    boolean isAcknowledged(SessionKey key) {
+        return key.isInSeries() && sessions.series.refuses(key);
     }
 
     /// Adds results that another group has kept.
@@ -128,7 +187,7 @@ public final class SessionTable {
     /// @return their names
     List<Bytes> remove(VShardId vshard) {
         List<Bytes> names = new ArrayList<>();
-        for (Remembered row : resultsOf(vshard)) {
+        for (Remembered row : rowsOf(vshard)) {
             delete(SessionKey.decode(row.name()));
             names.add(row.name());
         }
@@ -165,7 +224,7 @@ public final class SessionTable {
         List<Bytes> forgotten = new ArrayList<>();
         for (Pool pool : List.of(sessions, requestIds)) {
             while (pool.firstExpiryMicros() < stampMicros) {
-                SessionKey key = pool.expiring.remove().key();
+                SessionKey key = pool.takeFirstToExpire();
                 Row row = find(key);
                 if (row != null && row.key().equals(key)) {
                     delete(key);
@@ -215,7 +274,11 @@ public final class SessionTable {
         count(row, 1);
         if (key.notAfterMicros() != LoadParts.NEVER) {
             Pool pool = poolOf(row);
-            pool.expiring.add(row);
+            if (SeriesIndex.takes(key)) {
+                pool.series.add(key);
+            } else {
+                pool.expiring.add(row);
+            }
             pool.lastExpiryMicros = Math.max(pool.lastExpiryMicros, key.notAfterMicros());
         }
     }
@@ -230,6 +293,9 @@ public final class SessionTable {
         Row row = rows == null ? null : rows.remove(new Row(key));
         if (rows != null && row != null) {
             count(row, -1);
+            if (SeriesIndex.takes(key)) {
+                sessions.series.remove(row.key());
+            }
             if (rows.isEmpty()) {
                 byVShard.remove(key.vShard());
             }

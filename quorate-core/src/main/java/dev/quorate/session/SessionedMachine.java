@@ -126,9 +126,9 @@ public final class SessionedMachine {
         return Math.max(appliedIndex, movedIndex);
     }
 
-    /// Whether a session write was applied, and its result is kept.
+    /// Whether a session write was applied or acknowledged, so that it is not applied again.
     public boolean isApplied(SessionKey key) {
-        return sessions.contains(key);
+        return sessions.contains(key) || sessions.isAcknowledged(key);
     }
 
     /// The results of session writes to a vShard.
@@ -225,13 +225,17 @@ public final class SessionedMachine {
     private boolean mayRepeatStale(@Nullable GroupEntry content, Batch batch) {
         return hasEffects
                 && content instanceof GroupEntry.SessionWrite write
-                && batch.slots.containsKey(Batch.identity(write.key()));
+                && batch.slots.containsKey(write.key().identity());
     }
 
     private boolean isAlone(Entry entry, @Nullable GroupEntry content) {
         return switch (content) {
             case null -> entry.kind() == Entry.Kind.TICK && shards.unclean() != null;
-            case GroupEntry.Move _, GroupEntry.Check _, GroupEntry.Malformed _ -> true;
+            case GroupEntry.Move _,
+                    GroupEntry.Acknowledge _,
+                    GroupEntry.Check _,
+                    GroupEntry.Malformed _ ->
+                    true;
             case GroupEntry.SessionWrite _, GroupEntry.Transaction _ -> false;
         };
     }
@@ -259,10 +263,27 @@ public final class SessionedMachine {
                     sessionCommand(entry, new SessionCommand(write.key(), write.command()), batch);
             case GroupEntry.Move(ShardChange change) -> shardChange(entry, change, batch);
             case GroupEntry.Transaction(TransactionEntry step) -> transaction(entry, step, batch);
+            case GroupEntry.Acknowledge(Acknowledgement upTo) -> acknowledge(entry, upTo, batch);
             case GroupEntry.Check _ -> batch.answer(Bytes.EMPTY);
             case GroupEntry.Malformed unknown when unknown.isInternal() ->
                     throw new UnknownCommand("entry " + entry.index() + ": " + unknown.cause());
             case GroupEntry.Malformed malformed -> batch.refuse(Code.INVALID, malformed.cause());
+        }
+    }
+
+    /// The machine stores the fence with an empty command, which is also a tick.
+    private void acknowledge(Entry entry, Acknowledgement upTo, Batch batch) {
+        if (shards.isPaused(entry.stampMicros())) {
+            batch.result(EntryResult.Moved.PAUSED);
+            return;
+        }
+        SessionKey fence = sessions.acknowledge(upTo, forget);
+        if (fence == null) {
+            batch.answer(Bytes.EMPTY);
+        } else {
+            forget.addAll(shards.changed());
+            sessions.begin(fence);
+            batch.command(entry, Bytes.EMPTY, fence);
         }
     }
 
@@ -386,6 +407,10 @@ public final class SessionedMachine {
                             .formatted(leftMicros, SessionTable.WINDOW_MICROS_MAX));
         } else if (sessions.contains(key)) {
             batch.repeat(key);
+        } else if (sessions.isAcknowledged(key)) {
+            batch.refuse(
+                    Code.EXPIRED,
+                    "the client has acknowledged this write, so this copy was not applied");
         } else {
             EntryResult refusal =
                     refusal(entry, write.command(), shards.isEmpty() ? null : notWritable(write));
@@ -451,7 +476,7 @@ public final class SessionedMachine {
         void command(Entry entry, Bytes command, @Nullable SessionKey key) {
             sources.add(new Source(commands.size(), key, null, null));
             if (key != null) {
-                slots.put(identity(key), commands.size());
+                slots.put(key.identity(), commands.size());
             }
             add(entry, command, key == null ? null : key.encode());
         }
@@ -490,7 +515,7 @@ public final class SessionedMachine {
 
         void repeat(SessionKey key) {
             Bytes first = sessions.result(key);
-            Integer slot = slots.get(identity(key));
+            Integer slot = slots.get(key.identity());
             if (first != null) {
                 result(new EntryResult.Repeated(first));
             } else if (slot != null) {
@@ -498,13 +523,6 @@ public final class SessionedMachine {
             } else {
                 throw new IllegalStateException("the first result of " + key + " is missing");
             }
-        }
-
-        /// The key without the time limit: an attempt with another time limit is still the same
-        /// write.
-        private static SessionKey identity(SessionKey key) {
-            return new SessionKey(
-                    key.vShard(), key.clientHigh(), key.clientLow(), key.sequence(), 0);
         }
 
         void refuse(Code code, String sentence) {

@@ -148,7 +148,12 @@ public enum ClusterFeature {
     ENTITY_EFFECTS(ClusterVersion.V6),
     /// Segments and backups that name their history, are compressed, and divide large transactions;
     /// an archive that rests while nothing changes. The upgrade makes no hole.
-    ARCHIVE_HISTORIES(ClusterVersion.V6);
+    ARCHIVE_HISTORIES(ClusterVersion.V6),
+
+    /// Protocol 2 of clients: acknowledged results, idempotency keys for all writes, and locks that
+    /// are tried at apply. Before, results stay until their deadline, and ended timed locks count
+    /// against the quota for a minute.
+    CLIENT_PROTOCOL_2(ClusterVersion.V6);
 
     private final int since;
 

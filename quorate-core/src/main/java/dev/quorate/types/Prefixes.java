@@ -15,7 +15,8 @@ public final class Prefixes {
         SESSION_WRITE(1),
         MOVE(2),
         CHECK(3),
-        TRANSACTION(5);
+        TRANSACTION(5),
+        ACKNOWLEDGEMENT(6);
 
         private static final List<OfEntry> ALL = List.of(values());
         private final int code;

@@ -3,6 +3,7 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.types.GroupId;
+import dev.quorate.types.MarkedCause;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.ReplicaId;
@@ -26,11 +27,11 @@ class LinkOutagesTest {
     void quorumIsLostSinceTheLinkThatEndedTheMajority() {
         outages.changed(new NodeId(2), true, 2_000_000);
         assertThat(explained()).isEqualTo("it is late");
-        assertThat(LinkOutages.quorumIn(explained())).isEmpty();
+        assertThat(MarkedCause.NO_QUORUM.clauseIn(explained())).isEmpty();
 
         outages.changed(new NodeId(2), false, 7_000_000);
         outages.changed(new NodeId(2), false, 9_000_000);
-        assertThat(LinkOutages.quorumIn(explained()))
+        assertThat(MarkedCause.NO_QUORUM.clauseIn(explained()))
                 .startsWith(
                         "g4 has no quorum: n1 cannot reach n2, n3 of its 3 voters since"
                                 + " 1970-01-01T00:00:07Z");

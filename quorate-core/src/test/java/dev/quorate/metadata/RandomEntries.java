@@ -117,6 +117,8 @@ final class RandomEntries {
                             random.nextInt(2),
                             number(3_000_000),
                             view.stampMicros());
+            case CLIENT_REQUIRE_FREE ->
+                    new ClientChange.RequireFree(pick(TABLES), 0, 0, UnknownFields.NONE);
             case CLIENT_EXPIRE -> new ClientChange.Expire(UnknownFields.NONE);
             default -> new ClientChange.EndAll(UnknownFields.NONE);
         };

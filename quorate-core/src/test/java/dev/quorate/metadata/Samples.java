@@ -224,6 +224,9 @@ public final class Samples {
         kinds.put("client-release", new ClientChange.Release("shop", 17, 1));
         kinds.put("client-hold", new ClientChange.Hold("shop", "report", "h", 2, 1_000, 900));
         kinds.put("client-expire", new ClientChange.Expire(UnknownFields.NONE));
+        kinds.put(
+                "client-require-free",
+                new ClientChange.RequireFree("report", 17, 1, UnknownFields.NONE));
         kinds.put("client-end-all", new ClientChange.EndAll(UnknownFields.NONE));
         kinds.put("surrogate-alloc", new MetadataEntry.SurrogateAlloc(0, 1024));
         kinds.put("descriptor-lease-grant", new DescriptorChange.LeaseGrant(lease("t", 3, 1, 900)));

@@ -8,6 +8,7 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.api.StorageFull;
 import dev.quorate.raft.Entry;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -228,5 +229,28 @@ class SessionedMachineTest {
 
         @Override
         public void close() {}
+    }
+
+    /// Rule C7.
+    @Test
+    void aCopyOfAnAcknowledgedWriteIsRefusedAlsoAfterARestart() {
+        SessionKey key = SessionKey.inSeries(new VShardId(3), 1, 2, 1, 5_000);
+        apply(
+                write(1, key),
+                new Entry(
+                        1,
+                        ++lastIndex,
+                        2,
+                        Entry.Kind.SESSION_COMMAND,
+                        new Acknowledgement(1, 2, 1).encode()));
+
+        assertThat(counter.remembered())
+                .extracting(StateMachine.Remembered::name)
+                .hasSize(1)
+                .doesNotContain(key.encode());
+        assertThat(apply(write(3, key))).singleElement().isInstanceOf(EntryResult.Refused.class);
+        assertThat(new SessionedMachine(counter).apply(List.of(write(4, key))))
+                .singleElement()
+                .isInstanceOf(EntryResult.Refused.class);
     }
 }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,7 @@ final class ClientLists {
     private final Map<String, List<Long>> last = new TreeMap<>();
     private final Map<SimClient, Integer> open = new LinkedHashMap<>();
     private long clock;
+    private boolean isChecking;
 
     /// Whether every call must get its result.
     boolean isCalm;
@@ -106,6 +108,12 @@ final class ClientLists {
 
     /// Starts a random operation.
     void next(SimClient client) {
+        next(client, /* repeaters= */ null);
+    }
+
+    /// @param repeaters gives clients that repeat a write with its idempotency key; null for no
+    ///   such key
+    void next(SimClient client, @Nullable Supplier<SimClient> repeaters) {
         Prng random = program.random;
         List<String> keys = new ArrayList<>(KEYS);
         Collections.shuffle(keys, random);
@@ -118,6 +126,7 @@ final class ClientLists {
             case 3 ->
                     write(
                             client,
+                            repeaters,
                             last,
                             keys.subList(0, 2),
                             "Q.BATCH",
@@ -135,6 +144,7 @@ final class ClientLists {
             case 4 ->
                     write(
                             client,
+                            repeaters,
                             last,
                             keys.subList(0, 2),
                             "Q.CALL",
@@ -144,6 +154,7 @@ final class ClientLists {
             default ->
                     write(
                             client,
+                            repeaters,
                             last,
                             List.of(first),
                             "Q.WRITE",
@@ -204,19 +215,53 @@ final class ClientLists {
         });
     }
 
-    private void write(SimClient client, long signed, List<String> keys, String... words) {
+    private void write(
+            SimClient client,
+            @Nullable Supplier<SimClient> repeaters,
+            long signed,
+            List<String> keys,
+            String... words) {
         long number = Math.abs(signed);
-        long began = ++clock;
         writes.put(number, new Written(keys, signed < 0));
+        ClientCommand command =
+                new ClientCommand(ClientCommand.Kind.WRITE, keys.getFirst(), List.of(words));
+        if (repeaters == null) {
+            send(client, command, signed, keys, ++clock);
+            return;
+        }
+        long began = ++clock;
+        send(client, command.once("key" + number), signed, keys, began);
+        for (int left = program.random.nextInt(1, 3); left > 0; left--) {
+            cluster.after(
+                    program.random.nextLong(
+                            program.random.pick(List.of(1_000_000L, 2_000_000_000L))),
+                    () -> {
+                        if (!isChecking) {
+                            program.count("repeated keys");
+                            send(
+                                    repeaters.get(),
+                                    command.once("key" + number),
+                                    signed,
+                                    keys,
+                                    began);
+                        }
+                    });
+        }
+    }
+
+    private void send(
+            SimClient client, ClientCommand command, long signed, List<String> keys, long began) {
+        long number = Math.abs(signed);
         call(
                 client,
-                new ClientCommand(ClientCommand.Kind.WRITE, keys.getFirst(), List.of(words)),
+                command,
                 end -> {
-                    if (end instanceof CallEnd.NotApplied) {
+                    if (end instanceof CallEnd.NotApplied
+                            && command.kind() == ClientCommand.Kind.WRITE) {
                         writes.put(number, new Written(keys, /* isRejected= */ true));
                     } else if (end instanceof CallEnd.Replied reply) {
                         if (!reply.code().equals(signed < 0 ? "REFUSED" : "")) {
-                            throw cluster.unsafe(List.of(words) + " got " + reply.value());
+                            throw cluster.unsafe(command.words() + " got " + reply.value());
                         }
                         for (int i = 0; signed > 0 && i < keys.size(); i++) {
                             int size = numbersIn(reply.value()).get(i).intValue();
@@ -334,6 +379,7 @@ final class ClientLists {
 
     /// Waits for all calls, reads the final lists, and checks the history against them.
     void check(SimClient reader, ClientPorts ports) {
+        isChecking = true;
         cluster.await(
                 "the calls of clients",
                 ClusterRest.LIMIT,

@@ -6,6 +6,7 @@ import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.server.ClientInitializer;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.Procedures;
+import dev.quorate.node.call.ResultLimits;
 import dev.quorate.service.Services;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.types.NodeId;
@@ -22,6 +23,7 @@ final class ClientPorts {
 
     final SimProgram program;
     final Procedures procedures;
+    ResultLimits results = ResultLimits.NONE;
     private final TreeMap<NodeId, Listening> listening = new TreeMap<>();
     private final List<SimSocket> sockets = new ArrayList<>();
 
@@ -58,7 +60,7 @@ final class ClientPorts {
     /// Serves the clients of a process that has registered.
     void listen(StoreProcess process, StateMachineFactory machines) {
         program.cluster.useClusterTime(process.id, process.node);
-        process.node.startRemote(machines, procedures);
+        process.node.startRemote(machines, procedures, results);
         ListenerOptions options = RespChannel.options(ListenerRole.PLAIN);
         // a node with services has no store
         listening.put(

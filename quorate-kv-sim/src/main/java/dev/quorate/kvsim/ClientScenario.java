@@ -1,6 +1,7 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.entities.Entities;
+import dev.quorate.node.call.ResultLimits;
 import dev.quorate.raft.RaftConfig;
 import dev.quorate.service.Services;
 import dev.quorate.sim.Faults;
@@ -14,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The scenarios that run the production client against the production listeners, with entities or
 /// with a service, while vShards move.
@@ -30,7 +33,14 @@ public enum ClientScenario implements CountingScenario {
     CLIENTS,
 
     /// Nodes restart one by one: every call succeeds, and no lock is lost.
-    CLIENTS_RESTART;
+    CLIENTS_RESTART,
+
+    /// The faults of [#CLIENTS], with enough writes for acknowledgements, with idempotency keys,
+    /// and with [ClientRecipes]. Rule C7: otherwise a late copy would be applied again.
+    CLIENTS_RECIPES,
+
+    /// See [GreedyLoaders].
+    CLIENTS_SHARES;
 
     private static final int SECONDS = 8;
 
@@ -53,23 +63,28 @@ public enum ClientScenario implements CountingScenario {
                             new SimService(cluster, Services.of(ServedLists.SERVICE)),
                             ServedLists.PROCEDURES);
         }
-        return ports.program.play("a client", new Run(ports, this == CLIENTS_RESTART)::play);
+        return ports.program.play("a client", new Run(ports, this)::play);
     }
 
     private static final class Run {
         private final SimProgram program;
         private final SimCluster cluster;
         private final Prng random;
+        private final ClientScenario scenario;
+        private final @Nullable ClientRecipes recipes;
         private final boolean isCalm;
         private final ClientPorts ports;
         private final ClientLists lists;
         private final ClientLocks locks;
         private final List<SimClient> clients = new ArrayList<>();
 
-        Run(ClientPorts ports, boolean isCalm) {
+        Run(ClientPorts ports, ClientScenario scenario) {
+            this.scenario = scenario;
+            recipes = scenario == CLIENTS_RECIPES ? new ClientRecipes(ports.program) : null;
+            ports.results = scenario == CLIENTS_SHARES ? GreedyLoaders.LIMITS : ResultLimits.NONE;
             this.ports = ports;
             program = ports.program;
-            this.isCalm = isCalm;
+            isCalm = scenario == CLIENTS_RESTART || scenario == CLIENTS_SHARES;
             cluster = program.cluster;
             random = program.random;
 
@@ -86,7 +101,9 @@ public enum ClientScenario implements CountingScenario {
                     config,
                     isCalm ? Faults.NONE : StoreScenario.drawFaults(random),
                     SECONDS,
-                    cluster.drawBuild(ClusterVersion.V5));
+                    scenario == CLIENTS || scenario == CLIENTS_RESTART
+                            ? cluster.drawBuild(ClusterVersion.V5)
+                            : ClusterVersion.LATEST);
             ports.awaitNodes();
             for (int i = 0; i < 3; i++) {
                 addClient();
@@ -100,7 +117,15 @@ public enum ClientScenario implements CountingScenario {
             program.repeat(
                     Duration.ofMillis(random.pick(List.of(700, 3_000))),
                     new MoveOperator(program)::act);
-            if (isCalm) {
+            if (recipes != null) {
+                program.repeat(
+                        Duration.ofMillis(random.pick(List.of(25, 60))),
+                        () -> lists.next(anyClient(), random.chance(0.2) ? this::anyClient : null));
+                program.repeat(Duration.ofMillis(random.pick(List.of(100, 400))), recipes::next);
+            }
+            if (scenario == CLIENTS_SHARES) {
+                load();
+            } else if (isCalm) {
                 restartNodes();
             } else {
                 program.repeat(Duration.ofMillis(random.pick(List.of(300, 1_500))), this::disturb);
@@ -121,6 +146,9 @@ public enum ClientScenario implements CountingScenario {
                     new SimClient(ports, "c" + (clients.size() + 1), isCalm ? 15_000 : 5_000);
             clients.add(client);
             lists.watch(client);
+            if (recipes != null) {
+                recipes.add(client);
+            }
             if (isCalm) {
                 locks.keep(client);
             }
@@ -128,6 +156,18 @@ public enum ClientScenario implements CountingScenario {
 
         private SimClient anyClient() {
             return random.pick(clients.stream().filter(one -> !one.isDead()).toList());
+        }
+
+        private void load() {
+            GreedyLoaders loaders = new GreedyLoaders(program);
+            List<SimClient> own =
+                    IntStream.range(0, 6)
+                            .mapToObj(i -> new SimClient(ports, "loader" + i, 15_000))
+                            .toList();
+            loaders.loadAndAcknowledge(own.getFirst());
+            loaders.loadWithoutAcknowledging(own.getLast());
+            loaders.tryTogether(own);
+            own.forEach(SimClient::stop);
         }
 
         private void restartNodes() {
@@ -174,8 +214,19 @@ public enum ClientScenario implements CountingScenario {
             cluster.await(
                     "the end of released claims",
                     ClusterRest.LIMIT,
-                    () -> locks.leftBehind(isCalm ? clients.size() : 0, Long.MAX_VALUE));
+                    () ->
+                            locks.leftBehind(
+                                    isCalm || recipes != null
+                                            ? (int)
+                                                    clients.stream()
+                                                            .filter(one -> !one.isDead())
+                                                            .count()
+                                            : 0,
+                                    Long.MAX_VALUE));
             lists.check(anyClient(), ports);
+            if (recipes != null) {
+                recipes.check();
+            }
             locks.isCalm = false;
             clients.forEach(client -> {
                 if (isCalm || random.nextBoolean()) {

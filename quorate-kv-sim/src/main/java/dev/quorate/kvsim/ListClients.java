@@ -245,7 +245,8 @@ final class ListClients {
                             Bytes first =
                                     id == null
                                             ? null
-                                            : copy.access.keptResult(id, slots.getFirst());
+                                            : copy.access.keptResult(
+                                                    keyOf(id, slots), slots.getFirst());
                             if (first != null) {
                                 return first;
                             }
@@ -258,7 +259,7 @@ final class ListClients {
                                 throw new Refusal(reads);
                             }
                             if (id != null) {
-                                copy.access.keepResult(id, slots.getFirst(), reads);
+                                copy.access.keepResult(keyOf(id, slots), slots.getFirst(), reads);
                             }
                             return reads;
                         });
@@ -278,7 +279,8 @@ final class ListClients {
             declared.forEach(slot -> firstReads.add(ListWorkspace.reading(slot)));
         }
         if (id != null) {
-            firstReads.add(TransactionJob.keptResultQuery(id, declared.getFirst()));
+            firstReads.add(
+                    TransactionJob.keptResultQuery(keyOf(id, declared), declared.getFirst()));
         }
         SlotSet slots =
                 mode == Mode.SNAPSHOT
@@ -344,5 +346,9 @@ final class ListClients {
         } else {
             program.count("unknown");
         }
+    }
+
+    private static SessionKey keyOf(RequestId id, List<Integer> slots) {
+        return SessionKey.of(id, KeySlot.vshardOfSlot(slots.getFirst()));
     }
 }

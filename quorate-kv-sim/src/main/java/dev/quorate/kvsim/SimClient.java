@@ -2,6 +2,7 @@ package dev.quorate.kvsim;
 
 import dev.quorate.client.core.ClientCore;
 import dev.quorate.client.core.ClientNetwork;
+import dev.quorate.client.core.ClientObserver;
 import dev.quorate.client.core.ClientSettings;
 import dev.quorate.client.core.ClientTime;
 import dev.quorate.sim.Prng;
@@ -36,6 +37,9 @@ final class SimClient implements ClientNetwork {
     private boolean isPaused;
     private boolean isDead;
 
+    /// The last state that the core has reported.
+    ClientObserver.State state = ClientObserver.State.SUSPENDED;
+
     SimClient(ClientPorts ports, String name, long sessionMillis) {
         this.ports = ports;
         this.name = name;
@@ -51,7 +55,13 @@ final class SimClient implements ClientNetwork {
                         new ClientSettings(ports.addresses(), List.of(), sessionMillis),
                         this,
                         random.fork(),
-                        now());
+                        now(),
+                        new ClientObserver() {
+                            @Override
+                            public void stateChanged(State next) {
+                                state = next;
+                            }
+                        });
     }
 
     private long trueMicros() {
@@ -148,7 +158,7 @@ final class SimClient implements ClientNetwork {
 
     /// Closes the client in order.
     void stop() {
-        step(core -> core.close(() -> isDead = true));
+        step(core -> core.close(/* releases= */ true, () -> isDead = true));
     }
 
     List<SimSocket> sockets() {

@@ -102,7 +102,7 @@ public final class Leadership implements AutoCloseable {
         try {
             CompletableFuture<Void> lost = candidacy.lost();
             var unused = lost.thenRun(() -> interrupt(candidacy));
-            while (!isClosed() && !lost.isDone()) {
+            while (!isClosed() && !lost.isDone() && locks.isOpen()) {
                 if (candidacy.awaitElected(WAIT) && !isClosed() && candidacy.isLeader()) {
                     runTask(candidacy);
                 }

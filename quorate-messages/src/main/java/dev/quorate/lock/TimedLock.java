@@ -8,7 +8,7 @@ public interface TimedLock {
     /// The fencing token; see [FencedLock#token].
     long token();
 
-    /// Lets the lock end this long from now; zero releases it.
+    /// Lets the lock end this long from now; zero releases it. An interrupt does not cancel that.
     ///
     /// @return false if it has ended already
     boolean keepFor(Duration time);

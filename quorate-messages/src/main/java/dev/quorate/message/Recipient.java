@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// One entity, as a node or a client reaches it. Immutable.
 ///
 /// A write is applied exactly once. Methods throw, or their futures fail with, a [Refusal] of the
-/// handler, a [NotAppliedException] or an [UnknownOutcomeException].
+/// handler or another [CallFailure], which says whether the write may be applied.
 public interface Recipient {
     /// Sends a message, and waits for its reply.
     <R extends @Nullable Object> R ask(Message<R> message);

@@ -9,7 +9,7 @@ import java.util.Optional;
 /// throw new Refusal(new NoCredit(5));                      // in the handler
 /// Optional<NoCredit> why = refusal.reason(NoCredit.class); // at the caller
 /// ```
-public class Refusal extends RuntimeException {
+public class Refusal extends RuntimeException implements CallFailure {
     private static final long serialVersionUID = 1L;
 
     private final transient Object reason;
@@ -31,5 +31,15 @@ public class Refusal extends RuntimeException {
     @Override
     public String getMessage() {
         return String.valueOf(reason);
+    }
+
+    @Override
+    public boolean mayBeApplied() {
+        return false;
+    }
+
+    @Override
+    public Retry retry() {
+        return Retry.NEVER;
     }
 }

@@ -1,9 +1,10 @@
 package dev.quorate.entity;
 
+import dev.quorate.message.CallFailure;
 import org.jspecify.annotations.Nullable;
 
 /// A message was not executed, or was undone. Nothing has changed, and a retry fails again.
-public final class EntityException extends RuntimeException {
+public final class EntityException extends RuntimeException implements CallFailure {
     private static final long serialVersionUID = 1L;
 
     private final Kind kind;
@@ -42,5 +43,15 @@ public final class EntityException extends RuntimeException {
     /// The cause, as a value.
     public Kind kind() {
         return kind;
+    }
+
+    @Override
+    public boolean mayBeApplied() {
+        return false;
+    }
+
+    @Override
+    public Retry retry() {
+        return Retry.NEVER;
     }
 }

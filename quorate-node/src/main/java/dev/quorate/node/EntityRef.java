@@ -12,6 +12,7 @@ import dev.quorate.entity.wire.EventContent;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
 import dev.quorate.message.Recipient;
+import dev.quorate.message.UnreadableReplyException;
 import dev.quorate.node.boundary.HandlerScope;
 import dev.quorate.node.call.EntityCall;
 import dev.quorate.node.call.Outcomes;
@@ -165,8 +166,7 @@ public final class EntityRef implements Recipient {
         try {
             return call.reply(EntityResult.decode(applied.result()));
         } catch (UnknownCommand undecodable) {
-            throw new IllegalStateException(
-                    "the message was executed, but " + undecodable.getMessage(), undecodable);
+            throw new UnreadableReplyException(undecodable);
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.core.LinkOutages;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Majorities;
 import dev.quorate.metadata.MetadataEntry;
@@ -24,6 +23,7 @@ import dev.quorate.placement.ReplicaMoves;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.MarkedCause;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
@@ -370,6 +370,6 @@ public final class Membership {
 
     /// The quorum may be lost although [#requireQuorum] has not seen it yet.
     private static String withRemedy(String sentence) {
-        return sentence + (LinkOutages.quorumIn(sentence).isEmpty() ? "." : ". " + RECOVER);
+        return sentence + (MarkedCause.NO_QUORUM.isIn(sentence) ? ". " + RECOVER : ".");
     }
 }

@@ -14,6 +14,7 @@ import dev.quorate.lane.SnapshotExchange;
 import dev.quorate.lane.StateStore;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.node.address.Addresses;
+import dev.quorate.node.call.ResultLimits;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.NodeDirectory;
@@ -164,8 +165,7 @@ final class NodeStart {
         core.compareStatesEvery(config.checkInterval());
         core.limitBatches(
                 new BatchLimits(config.batchWait().toNanos(), BatchLimits.DEFAULT.loadMin()));
-        core.keepResultsUpTo(
-                Math.min(config.rememberedBytes(), Runtime.getRuntime().maxMemory() / 3));
+        core.keepResultsUpTo(ResultLimits.of(config).bytes());
         return core;
     }
 

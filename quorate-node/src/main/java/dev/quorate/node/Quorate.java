@@ -8,6 +8,7 @@ import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.Procedure;
 import dev.quorate.node.call.RemoteParts;
+import dev.quorate.node.call.ResultLimits;
 import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.coordination.Catalog;
@@ -120,6 +121,7 @@ public final class Quorate implements Cluster, AutoCloseable {
                         this,
                         client,
                         entities.session::attempt,
+                        ResultLimits.of(config),
                         budget,
                         parts.groupZero(),
                         Callbacks.VIRTUAL,
@@ -661,8 +663,8 @@ public final class Quorate implements Cluster, AutoCloseable {
         long untilNanos = parts.boundary().closeDeadlineNanos();
         parts.boundary().stopLoops(untilNanos);
         long leftNanos = untilNanos - System.nanoTime();
-        leases.close();
         coordination.close();
+        leases.close();
         parts.close();
         Optional.ofNullable(entities.node.entities()).ifPresent(EntityHost::close);
         parts.boundary().awaitTasks(System.nanoTime() + leftNanos);

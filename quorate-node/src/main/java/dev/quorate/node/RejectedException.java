@@ -19,4 +19,9 @@ public sealed class RejectedException extends NotAppliedException permits Servic
     public Outcome.Rejected outcome() {
         return outcome;
     }
+
+    @Override
+    public Retry retry() {
+        return outcome.retry() == Outcome.Retry.NEVER ? Retry.NEVER : Retry.SAFE;
+    }
 }

@@ -2,6 +2,7 @@ package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.node.call.OpenSnapshot;
 import dev.quorate.node.call.Outcomes;
 import dev.quorate.node.call.PositionedRead;
@@ -51,13 +52,25 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     private final Quorate node;
     private final Session session;
     private final Duration limit;
+    private final @Nullable String idempotencyKey;
     private final ServiceRequests<C, Q, A> requests;
 
     ServiceClient(Service<C, Q, A> service, Quorate node) {
-        this(service, node, node.shards().session(), Shards.DEFAULT_DEADLINE);
+        this(
+                service,
+                node,
+                node.shards().session(),
+                Shards.DEFAULT_DEADLINE,
+                /* idempotencyKey= */ null);
     }
 
-    private ServiceClient(Service<C, Q, A> service, Quorate node, Session session, Duration limit) {
+    private ServiceClient(
+            Service<C, Q, A> service,
+            Quorate node,
+            Session session,
+            Duration limit,
+            @Nullable String idempotencyKey) {
+        this.idempotencyKey = idempotencyKey;
         this.service = service;
         this.node = node;
         this.session = session;
@@ -75,7 +88,14 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     /// @param deadline at most half an hour
     public ServiceClient<C, Q, A> withDeadline(Duration deadline) {
         Session.requireLimit(deadline);
-        return new ServiceClient<>(service, node, session, deadline);
+        return new ServiceClient<>(service, node, session, deadline, idempotencyKey);
+    }
+
+    /// Lets [#write] apply a command once for all calls with the same key and this idempotency key,
+    /// for half an hour. Later calls get the first answer, whatever their command is.
+    public ServiceClient<C, Q, A> once(String idempotencyKey) {
+        String checked = EntityRequest.Once.of(idempotencyKey, EntityRequest.Once.KEPT).key();
+        return new ServiceClient<>(service, node, session, limit, checked);
     }
 
     /// An answer, and the state that it was read from.
@@ -100,7 +120,17 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
                         key,
                         command,
                         limit,
-                        (entry, left) -> session.submit(vshard(key), entry, left),
+                        (entry, left) ->
+                                idempotencyKey == null
+                                        ? session.submit(vshard(key), entry, left)
+                                        : session.attempt(
+                                                requests.keyOf(
+                                                        key,
+                                                        idempotencyKey,
+                                                        node.scheduler().wallMicros()),
+                                                vshard(key),
+                                                entry,
+                                                left),
                         refusal -> refusal);
         return GivingUp.on(asked, asked.thenApply(this::result));
     }

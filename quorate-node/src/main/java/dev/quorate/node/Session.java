@@ -101,7 +101,8 @@ public final class Session {
                         fromMicros + micros(limit) + micros(GRACE)),
                 vshard,
                 command,
-                limit);
+                limit,
+                /* isShared= */ false);
     }
 
     /// Writes to a shard, once for all attempts with this id by any client.
@@ -110,14 +111,14 @@ public final class Session {
     /// @return the outcome; never fails
     CompletableFuture<Outcome> submitOnce(
             RequestId id, VShardId vshard, Bytes command, Duration limit) {
-        return send(SessionKey.of(id, vshard), vshard, command, limit);
+        return send(SessionKey.of(id, vshard), vshard, command, limit, /* isShared= */ true);
     }
 
     /// Sends one attempt of a client that has chosen the key. A rejection concerns only this
     /// attempt: the client combines the outcomes of all (rule C2).
     CompletableFuture<Outcome> attempt(
             SessionKey key, VShardId vshard, Bytes command, Duration limit) {
-        return send(key, vshard, command, limit);
+        return send(key, vshard, command, limit, /* isShared= */ false);
     }
 
     static void requireLimit(Duration limit) {
@@ -128,12 +129,12 @@ public final class Session {
     }
 
     private CompletableFuture<Outcome> send(
-            SessionKey key, VShardId vshard, Bytes command, Duration limit) {
+            SessionKey key, VShardId vshard, Bytes command, Duration limit, boolean isShared) {
         Write write =
                 new Write(
                         vshard,
                         new SessionCommand(key, command).encode(),
-                        new WriteAttempts(scheduler.nanos(), limit.toNanos(), key.hasRequestId()));
+                        new WriteAttempts(scheduler.nanos(), limit.toNanos(), isShared));
         open.put(write.number, write);
         var _ = write.outcome.whenComplete((_, _) -> write.end());
         write.advance();

@@ -10,6 +10,7 @@ import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.RemoteParts;
+import dev.quorate.node.call.ResultLimits;
 import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.call.SteppedSequences;
 import dev.quorate.node.health.HealthMonitor;
@@ -211,12 +212,14 @@ public final class SteppedNode implements Cluster {
     /// Creates the [#remoteParts], once, after [#startServices] and before a listener.
     ///
     /// @param procedures only transactions, because queries need a [Quorate]
-    public void startRemote(StateMachineFactory machines, Procedures procedures) {
+    public void startRemote(
+            StateMachineFactory machines, Procedures procedures, ResultLimits results) {
         remote =
                 new RemoteParts(
                         this,
                         clientOf(machines),
                         new Session(shards, scheduler, scheduler::randomId)::attempt,
+                        results,
                         budget == null ? null : new BudgetGate(budget, shards, scheduler),
                         zero,
                         turn -> scheduler.after(0, turn),

@@ -117,7 +117,21 @@ public final class TransactionClient {
         return transactOnce(id, keys, (Codec<R>) JSON.get(result), body);
     }
 
-    /// The same with another format of the result, such as [dev.quorate.service.Service#answers].
+    /// Commits once for all calls with the caller's own key, such as an HTTP `Idempotency-Key`.
+    /// Later calls get the first result or refusal, whatever their body is. With entities the
+    /// result is kept for a day, also in backups; otherwise for half an hour. Needs cluster version
+    /// 6.
+    @SuppressWarnings("unchecked") // the codec was made from this class
+    public <R extends @Nullable Object> R transactOnce(
+            String idempotencyKey,
+            List<String> keys,
+            Class<@NonNull R> result,
+            Function<Transaction, R> body) {
+        return calls.runOnce(idempotencyKey, utf8(keys), (Codec<R>) JSON.get(result), body, limit);
+    }
+
+    /// Like [#transactOnce(RequestId, List, Class, Function)], with another format of the result,
+    /// such as [dev.quorate.service.Service#answers].
     public <R extends @Nullable Object> R transactOnce(
             RequestId id, List<String> keys, Codec<R> result, Function<Transaction, R> body) {
         return transactBinaryOnce(id, utf8(keys), result, body);

@@ -1,9 +1,11 @@
 package dev.quorate.spring;
 
+import dev.quorate.lock.Holders;
 import dev.quorate.lock.Locks;
 import dev.quorate.lock.TimedLock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -11,8 +13,9 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 
 /// ShedLock on timed locks. Their times count on the cluster's clock, so those of the applications
 /// need not agree. Thread-safe.
-public final class QuorateLockProvider implements ExtensibleLockProvider {
+public final class QuorateLockProvider implements ExtensibleLockProvider, AutoCloseable {
     private final Locks locks;
+    private final Holders jobs = new Holders();
 
     /// Uses the locks of a client or a node.
     public QuorateLockProvider(Locks locks) {
@@ -21,16 +24,80 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
 
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
+        if (jobs.isStopping()) {
+            return Optional.empty();
+        }
         return locks.tryLockFor(configuration.getName(), configuration.getLockAtMostFor())
-                .map(lock -> new Held(configuration, lock));
+                .flatMap(lock -> {
+                    Job job = new Job(configuration, Thread.currentThread());
+                    if (jobs.add(job, job.thread)) {
+                        return Optional.of(new Held(configuration, lock, job));
+                    }
+                    lock.keepFor(Duration.ZERO);
+                    return Optional.empty();
+                });
     }
 
-    private static final class Held extends AbstractSimpleLock {
+    /// Interrupts the jobs that still run, and waits up to 10 seconds until they have released
+    /// their locks. Spring calls it before it closes the client or the node.
+    @Override
+    public void close() {
+        var unused = jobs.stop(Holders.GRACE);
+    }
+
+    /// The thread that runs a job under its lock.
+    private static final class Job implements Holders.Claim {
+        final Thread thread;
+        private final String name;
+        private volatile long untilNanos;
+
+        Job(LockConfiguration configuration, Thread thread) {
+            this.thread = thread;
+            name = configuration.getName();
+            extend(configuration);
+        }
+
+        void extend(LockConfiguration configuration) {
+            untilNanos = System.nanoTime() + configuration.getLockAtMostFor().toNanos();
+        }
+
+        @Override
+        public boolean isLost() {
+            return System.nanoTime() - untilNanos > 0;
+        }
+
+        @Override
+        public boolean isFirst() {
+            return !isLost();
+        }
+
+        @Override
+        public boolean isWatched() {
+            return false;
+        }
+
+        @Override
+        public CompletableFuture<?> reportLoss() {
+            if (!isLost() && !thread.equals(Thread.currentThread())) {
+                thread.interrupt();
+            }
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public String toString() {
+            return "timed lock " + name;
+        }
+    }
+
+    private final class Held extends AbstractSimpleLock {
         private final TimedLock lock;
+        private final Job job;
         private final long sinceNanos = System.nanoTime();
 
-        Held(LockConfiguration configuration, TimedLock lock) {
+        Held(LockConfiguration configuration, TimedLock lock, Job job) {
             super(configuration);
+            this.job = job;
             this.lock = lock;
         }
 
@@ -40,14 +107,21 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
                     lockConfiguration
                             .getLockAtLeastFor()
                             .minusNanos(System.nanoTime() - sinceNanos);
-            lock.keepFor(rest.isNegative() ? Duration.ZERO : rest);
+            try {
+                lock.keepFor(rest.isNegative() ? Duration.ZERO : rest);
+            } finally {
+                jobs.remove(job);
+            }
         }
 
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration next) {
-            return lock.keepFor(next.getLockAtMostFor())
-                    ? Optional.of(new Held(next, lock))
-                    : Optional.empty();
+            if (!lock.keepFor(next.getLockAtMostFor())) {
+                jobs.remove(job);
+                return Optional.empty();
+            }
+            job.extend(next);
+            return Optional.of(new Held(next, lock, job));
         }
     }
 }

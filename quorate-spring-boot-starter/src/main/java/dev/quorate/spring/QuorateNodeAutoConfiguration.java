@@ -22,11 +22,11 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -34,6 +34,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportSelector;
+import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.util.ClassUtils;
 
 /// Runs a node if `quorate.node.directory` is set. It hosts the beans that are entities or
@@ -42,6 +45,7 @@ import org.springframework.util.ClassUtils;
 @ConditionalOnClass(Quorate.class)
 @ConditionalOnProperty("quorate.node.directory")
 @EnableConfigurationProperties(QuorateNodeProperties.class)
+@Import(QuorateNodeAutoConfiguration.HealthIndicators.class)
 public class QuorateNodeAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
@@ -150,21 +154,24 @@ public class QuorateNodeAutoConfiguration {
         }
     }
 
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(HealthIndicator.class)
-    static class NodeHealthCheck {
-        @Bean
-        @ConditionalOnMissingBean(name = "quorateHealthIndicator")
-        HealthIndicator quorateHealthIndicator(Quorate node) {
-            return () -> {
-                Lifecycle state = node.lifecycle();
-                String why = state.serving() ? node.health().whyNotReady() : state.describe();
-                return (why.isEmpty() ? Health.up() : Health.down().withDetail("cause", why))
-                        .withDetail("node", node.view().self().toString())
-                        .withDetail("state", state.describe())
-                        .build();
+    /// Names the classes, because only those of one Spring Boot can be loaded.
+    static final class HealthIndicators implements ImportSelector {
+        @Override
+        public String[] selectImports(AnnotationMetadata importer) {
+            return new String[] {
+                "dev.quorate.spring.Boot3Health$OfNode", "dev.quorate.spring.Boot4Health$OfNode"
             };
         }
+    }
+
+    static HealthState healthOf(Quorate node) {
+        Lifecycle state = node.lifecycle();
+        String why = state.serving() ? node.health().whyNotReady() : state.describe();
+        Map<String, String> details =
+                new LinkedHashMap<>(why.isEmpty() ? Map.of() : Map.of("cause", why));
+        details.put("node", node.view().self().toString());
+        details.put("state", state.describe());
+        return new HealthState(why.isEmpty(), details);
     }
 
     @Configuration(proxyBeanMethods = false)

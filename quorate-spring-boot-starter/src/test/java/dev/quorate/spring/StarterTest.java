@@ -27,11 +27,13 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -43,10 +45,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.autoconfigure.integration.IntegrationAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -57,6 +57,8 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 /// Three applications form a cluster from their properties, and a fourth one is their client.
 class StarterTest {
+    private static final String INTEGRATION =
+            "org.springframework.boot.autoconfigure.integration.IntegrationAutoConfiguration";
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final List<ConfigurableApplicationContext> NODES = new ArrayList<>();
 
@@ -67,7 +69,7 @@ class StarterTest {
     record Add(long amount) implements Write<Long> {}
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration(exclude = IntegrationAutoConfiguration.class)
+    @EnableAutoConfiguration
     @EnableSchedulerLock(defaultLockAtMostFor = "10m")
     static class Application {
         @Bean
@@ -103,6 +105,7 @@ class StarterTest {
         return new SpringApplicationBuilder(application)
                 .bannerMode(Banner.Mode.OFF)
                 .registerShutdownHook(false)
+                .properties("spring.autoconfigure.exclude=" + INTEGRATION)
                 .properties(properties)
                 .run();
     }
@@ -164,6 +167,49 @@ class StarterTest {
         assertThat(nodes).allMatch(node -> node.lifecycle() instanceof Lifecycle.Stopped);
     }
 
+    /// The classes of health indicators differ between the versions of Spring Boot.
+    private static String health(ConfigurableApplicationContext application) {
+        String name =
+                application.containsBean("quorateHealthIndicator")
+                        ? "quorateHealthIndicator"
+                        : "quorateClientHealthIndicator";
+        Object indicator = application.getBean(name);
+        assertThat(indicator.getClass().getName())
+                .contains("Boot" + SpringBootVersion.getVersion().charAt(0));
+        try {
+            return indicator
+                    .getClass()
+                    .getInterfaces()[0]
+                    .getMethod("health")
+                    .invoke(indicator)
+                    .toString()
+                    .split(" ", 2)[0];
+        } catch (ReflectiveOperationException failure) {
+            throw new AssertionError(failure);
+        }
+    }
+
+    @Test
+    void aJobThatOutlastsItsApplicationIsInterruptedAndReleasesItsLock() throws Exception {
+        CountDownLatch runs = new CountDownLatch(1);
+        try (ConfigurableApplicationContext leaving = newClient()) {
+            Jobs jobs = leaving.getBean(Jobs.class);
+            Thread.ofPlatform()
+                    .start(() ->
+                            jobs.often(() -> {
+                                runs.countDown();
+                                while (!Thread.currentThread().isInterrupted()) {
+                                    LockSupport.park();
+                                }
+                            }));
+            runs.await();
+        }
+
+        List<String> ran = new ArrayList<>();
+        client.getBean(Jobs.class).often(() -> ran.add("next"));
+        assertThat(ran).containsExactly("next");
+    }
+
     private static double meter(ConfigurableApplicationContext application, String name) {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         application.getBean(MeterBinder.class).bindTo(registry);
@@ -181,10 +227,7 @@ class StarterTest {
         assertThat(node.getBean(Quorate.class).entity(counter, "a").ask(new Add(3))).isEqualTo(5);
 
         for (ConfigurableApplicationContext one : List.of(client, node)) {
-            await().atMost(LIMIT)
-                    .until(
-                            () -> one.getBean(HealthIndicator.class).health().getStatus(),
-                            Status.UP::equals);
+            await().atMost(LIMIT).until(() -> health(one), "UP"::equals);
         }
         assertThat(meter(client, "quorate.client.calls")).isPositive();
         assertThat(node.getBean(MeterBinder.class)).isInstanceOf(NodeMetrics.class);
@@ -194,8 +237,7 @@ class StarterTest {
     void aClientWithoutAClusterStartsAndIsDownAndAMisspeltPropertyIsNamed() {
         String address = "quorate.client.addresses=" + freeAddress();
         try (ConfigurableApplicationContext alone = start(Application.class, address)) {
-            assertThat(alone.getBean(HealthIndicator.class).health().getStatus())
-                    .isEqualTo(Status.DOWN);
+            assertThat(health(alone)).isEqualTo("DOWN");
         }
         assertThatThrownBy(() -> start(Application.class, address, "quorate.client.pasword=x"))
                 .hasStackTraceContaining("quorate.client.pasword");

@@ -59,6 +59,12 @@ class FreshSeedsTest {
                     new Coverage("queries", AIMED_FAULTS),
                     new Coverage("clients", AIMED_FAULTS),
                     new Coverage(
+                            "clients-recipes",
+                            "repeated keys",
+                            "changed settings",
+                            "abandoned timed locks"),
+                    new Coverage("clients-shares", "writes beyond a share", "refused tries"),
+                    new Coverage(
                             "entities",
                             "repeated refusals",
                             "repeated failures",

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -34,6 +35,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class LockCommand implements Callable<Integer> {
     private static final int NOT_ACQUIRED = 75;
     private static final int LOST = 76;
+    private static final Duration OUTAGE = Duration.ofSeconds(8);
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the lock.")
     private String name = "";
@@ -91,22 +93,39 @@ public final class LockCommand implements Callable<Integer> {
             Runtime.getRuntime()
                     .addShutdownHook(
                             new Thread(() -> {
-                                process.stop();
+                                process.stopAndAwait();
                                 client.close();
                             }));
-            RemoteLock lock = client.tryLock(name, limit).orElse(null);
+            RemoteLock lock = acquire(client);
             if (lock == null) {
                 return report(
                         NOT_ACQUIRED, "others hold the lock " + name + ": see `quorate locks`");
             }
-            int code = process.run(command, environment(lock.token()), lock.lost());
-            return lock.isHeld() || !client.isOpen()
-                    ? code
-                    : report(LOST, "the lock " + name + " was lost, so the command was stopped");
+            try (lock) {
+                int code = process.run(command, environment(lock.token()), lock.lost());
+                return lock.isHeld() || !client.isOpen()
+                        ? code
+                        : report(
+                                LOST, "the lock " + name + " was lost, so the command was stopped");
+            }
         } catch (CallRejectedException | IllegalArgumentException refused) {
             String cause = String.valueOf(refused.getMessage());
             throw new CommandFailure(
                     "The lock was not taken: " + cause + ClientOptions.remedy(cause), refused);
+        }
+    }
+
+    /// A job outlasts an election in group 0, also if it does not wait for other holders.
+    private @Nullable RemoteLock acquire(QuorateClient client) throws InterruptedException {
+        long untilNanos = System.nanoTime() + OUTAGE.toNanos();
+        while (true) {
+            try {
+                return client.tryLock(name, limit).orElse(null);
+            } catch (CallRejectedException refused) {
+                if (!refused.code().equals("TRYAGAIN") || System.nanoTime() - untilNanos > 0) {
+                    throw refused;
+                }
+            }
         }
     }
 

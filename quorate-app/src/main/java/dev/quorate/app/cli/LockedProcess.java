@@ -15,6 +15,7 @@ final class LockedProcess {
     private final Duration grace;
     private @Nullable Process process;
     private boolean isStopped;
+    private CompletableFuture<Void> lost = new CompletableFuture<>();
 
     /// @param grace the time between SIGTERM and SIGKILL
     LockedProcess(Duration grace) {
@@ -26,14 +27,16 @@ final class LockedProcess {
     /// @return its exit code
     int run(List<String> command, Map<String, String> environment, CompletableFuture<Void> lost)
             throws InterruptedException {
-        Process started = start(command, environment);
+        Process started = start(command, environment, lost);
         CompletableFuture.anyOf(started.onExit(), lost).join();
         // also waits for a stop that a signal has begun
-        stop();
+        stop(CompletableFuture.completedFuture(null));
         return started.waitFor();
     }
 
-    private synchronized Process start(List<String> command, Map<String, String> environment) {
+    private synchronized Process start(
+            List<String> command, Map<String, String> environment, CompletableFuture<Void> lost) {
+        this.lost = lost;
         if (isStopped) {
             throw new CommandFailure("Stopped before the command began.");
         }
@@ -55,20 +58,28 @@ final class LockedProcess {
         }
     }
 
+    /// Ends the process after a signal. It may take its time for as long as the lock is held.
+    synchronized void stopAndAwait() {
+        stop(lost);
+    }
+
     /// Ends the process and its descendants, if it still runs.
-    synchronized void stop() {
+    ///
+    /// @param hurry begins the time until SIGKILL
+    private synchronized void stop(CompletableFuture<Void> hurry) {
         isStopped = true;
         if (process == null || !process.isAlive()) {
             return;
         }
         List<ProcessHandle> tree = withDescendants(List.of(process.toHandle()));
         tree.forEach(ProcessHandle::destroy);
-        CompletableFuture.allOf(
+        CompletableFuture<Void> ended =
+                CompletableFuture.allOf(
                         tree.stream()
                                 .map(ProcessHandle::onExit)
-                                .toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(null, grace.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
+                                .toArray(CompletableFuture<?>[]::new));
+        CompletableFuture.anyOf(ended, hurry).join();
+        ended.completeOnTimeout(null, grace.toMillis(), TimeUnit.MILLISECONDS).join();
         withDescendants(tree).forEach(ProcessHandle::destroyForcibly);
     }
 

@@ -42,7 +42,7 @@ public final class ChangeStream {
         }
         ClientCommand command =
                 ClientCommand.onKey(
-                        ClientCommand.Kind.PLAIN,
+                        ClientCommand.Kind.WAIT,
                         "Q.CHANGES",
                         type,
                         key,

@@ -2,6 +2,7 @@ package dev.quorate.client.core;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 public record ClientCommand(Kind kind, @Nullable String key, List<String> words) {
     /// Which options it gets, and what a lost reply means.
     public enum Kind {
-        /// Gets `ID` and `TIMEOUT`.
+        /// Gets `SERIES` or `ID`, and `TIMEOUT`.
         WRITE,
-        /// A write with an idempotency key, which gets `TIMEOUT`.
+
+        /// A write with an idempotency key, which gets no `ID`.
         KEYED_WRITE,
         /// Gets `TIMEOUT`, and has no effect.
         READ,
@@ -21,9 +23,25 @@ public record ClientCommand(Kind kind, @Nullable String key, List<String> words)
         REPEATABLE,
         /// Sent as it is, and has no effect that matters to the caller.
         PLAIN,
-        /// Like [#PLAIN], on the connections that only sessions use.
+        /// Like [#PLAIN], but it may wait long, and so uses connections of its own.
+        WAIT,
+
+        /// Like [#PLAIN], but small and quick, on the connections of the session.
+        CONTROL,
+
+        /// Like [#CONTROL], and sent even if these connections are full.
         SESSION
     }
+
+    /// The commands that share connections. None of them takes room from those of another pool.
+    enum Pool {
+        CALLS,
+        WAITS,
+        SESSION
+    }
+
+    private static final Set<String> SINCE_PROTOCOL_2 =
+            Set.of("Q.DROP", "Q.GETSETTING", "Q.PUTSETTING", "Q.SETTINGS");
 
     /// A command for any node.
     public static ClientCommand of(Kind kind, Object... words) {
@@ -44,5 +62,34 @@ public record ClientCommand(Kind kind, @Nullable String key, List<String> words)
 
     boolean hasTimeout() {
         return kind == Kind.WRITE || kind == Kind.KEYED_WRITE || kind == Kind.READ;
+    }
+
+    /// This write with an idempotency key; itself for null.
+    public ClientCommand once(@Nullable String idempotencyKey) {
+        if (idempotencyKey == null) {
+            return this;
+        }
+        List<String> all = new ArrayList<>(words);
+        all.addAll(List.of("ONCE", idempotencyKey));
+        return new ClientCommand(Kind.KEYED_WRITE, key, all);
+    }
+
+    /// Whether it is a message that may change an entity or a service.
+    public boolean isWrite() {
+        return kind == Kind.WRITE || kind == Kind.KEYED_WRITE;
+    }
+
+    /// Whether nodes before cluster version 6 lack it.
+    boolean needsProtocol2() {
+        return SINCE_PROTOCOL_2.contains(words.get(0))
+                || (kind == Kind.KEYED_WRITE && !words.get(0).equals("Q.WRITE"));
+    }
+
+    Pool pool() {
+        return switch (kind) {
+            case WRITE, KEYED_WRITE, READ, REPEATABLE, PLAIN -> Pool.CALLS;
+            case WAIT -> Pool.WAITS;
+            case CONTROL, SESSION -> Pool.SESSION;
+        };
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +28,18 @@ public final class ClientCore {
     final ClientTimers timers;
     final NodeConnections connections;
     final RandomGenerator random;
+    final WriteSeries series = new WriteSeries(this);
+    final ClientObserver observer;
     final ClientCounters counters = new ClientCounters();
     private final ClientSettings settings;
     private final String clientId;
     private final Set<RetriedCall> calls = new LinkedHashSet<>();
+
+    /// Releases, which the end of the client waits for.
+    private final Set<RetriedCall> lasting = new LinkedHashSet<>();
+
+    private ClientObserver.State state = ClientObserver.State.SUSPENDED;
+    private @Nullable Runnable whenSettled;
     private @Nullable HolderSession session;
     private long lastSequence;
     private boolean isClosed;
@@ -42,11 +51,13 @@ public final class ClientCore {
             ClientSettings settings,
             ClientNetwork network,
             RandomGenerator random,
-            ClientTime now) {
+            ClientTime now,
+            ClientObserver observer) {
+        this.observer = observer;
         this.settings = settings;
         this.random = random;
         timers = new ClientTimers(now);
-        connections = new NodeConnections(settings, network, timers, random);
+        connections = new NodeConnections(settings, network, timers, random, observer);
         clientId = new UUID(random.nextLong(), random.nextLong()).toString();
     }
 
@@ -60,7 +71,51 @@ public final class ClientCore {
         }
         input.run();
         timers.runDue();
+        if (whenSettled != null && lasting.isEmpty() && !series.isBusy()) {
+            disconnect();
+        }
+        if (!isClosed) {
+            boolean isServed =
+                    connections.isConnected() && (session == null || !session.isOverdue());
+            // a loss is the state until the cluster serves the client again
+            changeState(
+                    isServed
+                            ? ClientObserver.State.CONNECTED
+                            : state == ClientObserver.State.LOST
+                                    ? state
+                                    : ClientObserver.State.SUSPENDED);
+        }
         return timers.untilNextNanos(IDLE_NANOS_MAX);
+    }
+
+    private void changeState(ClientObserver.State next) {
+        if (state != next) {
+            state = next;
+            observer.stateChanged(next);
+        }
+    }
+
+    void sessionLost(long id, List<String> claims) {
+        if (!isClosed) {
+            observer.sessionLost(id, claims);
+            changeState(ClientObserver.State.LOST);
+        }
+    }
+
+    /// The last reported state. From now on the client connects without a call, too.
+    public ClientObserver.State followState() {
+        connections.staysConnected = !isClosed;
+        connections.planCheck();
+        return state;
+    }
+
+    boolean wasLost() {
+        return state == ClientObserver.State.LOST;
+    }
+
+    /// Whether some node has ever accepted the client.
+    public boolean hasConnected() {
+        return connections.map.isKnown();
     }
 
     /// Bytes have arrived.
@@ -91,8 +146,18 @@ public final class ClientCore {
         return call;
     }
 
+    /// Starts a call that [#close] lets finish.
+    RetriedCall callToTheEnd(ClientCommand command, long limitNanos, Consumer<CallEnd> listener) {
+        RetriedCall call = call(command, limitNanos, listener);
+        if (calls.contains(call)) {
+            lasting.add(call);
+        }
+        return call;
+    }
+
     void ended(RetriedCall call) {
         calls.remove(call);
+        lasting.remove(call);
     }
 
     /// Starts a claim, and a session if there is none.
@@ -108,6 +173,41 @@ public final class ClientCore {
         ChangeStream stream = new ChangeStream(this, type, key, position, listener);
         stream.poll();
         return stream;
+    }
+
+    /// Starts to follow the reply of `Q.MEMBERS` or `Q.SETTINGS`.
+    public VersionPoll follow(
+            List<String> command, long firstLimitNanos, VersionPoll.Listener listener) {
+        VersionPoll poll = new VersionPoll(this, command, listener);
+        poll.begin(firstLimitNanos);
+        return poll;
+    }
+
+    /// Announces an instance, and again after each loss.
+    public KeptClaim keep(SessionClaim.Spec spec, KeptClaim.Listener listener) {
+        KeptClaim kept = new KeptClaim(this, spec, listener);
+        kept.claim();
+        return kept;
+    }
+
+    /// Creates a holder of a timed lock that has sent nothing yet.
+    public TimedHolder timedHolder(String name) {
+        return new TimedHolder(this, name);
+    }
+
+    /// Starts to change a setting.
+    ///
+    /// @param before null for any value
+    /// @param listener gets the reply 1 if it was changed, and 0 if it had another value
+    public SettingChange changeSetting(
+            String name,
+            @Nullable String before,
+            String after,
+            long limitNanos,
+            Consumer<CallEnd> listener) {
+        SettingChange change = new SettingChange(this, name, before, after, limitNanos, listener);
+        change.read();
+        return change;
     }
 
     HolderSession session() {
@@ -134,27 +234,43 @@ public final class ClientCore {
 
     /// Ends all calls and claims, and then the session and the connections.
     ///
+    /// @param releases false to let the session expire, because a holder still works (rule C10)
     /// @param done runs after two seconds at most
-    public void close(Runnable done) {
+    public void close(boolean releases, Runnable done) {
         HolderSession last = session;
-        List<RetriedCall> open = List.copyOf(calls);
-        Runnable disconnect =
-                () -> {
-                    connections.close();
-                    done.run();
-                };
-        if (last != null && last.isOpen()) {
+        // a request for a timed lock that ends in doubt begins its release
+        giveUp(call -> call.isTimedRequest);
+        if (last != null && last.isOpen() && releases) {
             // it is sent after this input, which reports all claims as lost
-            ClientCommand command =
-                    ClientCommand.of(ClientCommand.Kind.SESSION, "Q.SESSION", "CLOSE", last.id());
-            call(command, CLOSE_NANOS, end -> disconnect.run());
-        } else {
-            timers.after(0, disconnect);
+            callToTheEnd(
+                    ClientCommand.of(ClientCommand.Kind.SESSION, "Q.SESSION", "CLOSE", last.id()),
+                    CLOSE_NANOS,
+                    end -> {});
         }
         isClosed = true;
         if (last != null) {
             last.end();
         }
-        open.forEach(call -> call.giveUp(CLOSED.code(), CLOSED.sentence()));
+        giveUp(call -> !lasting.contains(call));
+        series.hurry();
+        whenSettled = done;
+        timers.after(CLOSE_NANOS, this::disconnect);
+    }
+
+    private void giveUp(Predicate<RetriedCall> selected) {
+        calls.stream()
+                .filter(selected)
+                .toList()
+                .forEach(call -> call.giveUp(CLOSED.code(), CLOSED.sentence()));
+    }
+
+    private void disconnect() {
+        Runnable done = whenSettled;
+        if (done != null) {
+            whenSettled = null;
+            giveUp(call -> true);
+            connections.close();
+            done.run();
+        }
     }
 }

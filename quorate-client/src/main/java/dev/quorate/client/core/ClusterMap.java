@@ -22,6 +22,7 @@ final class ClusterMap {
     private List<String> addresses;
     private String cluster = "";
     private long logMicros;
+    private long protocol;
     private @Nullable ClientTime received;
 
     private record Range(long lastSlot, String address) {}
@@ -49,14 +50,24 @@ final class ClusterMap {
             all.add(range.at(2).text());
         }
         logMicros = info.at(2).number();
+        protocol = Math.max(protocol, info.at(0).number());
         cluster = id;
         received = now;
         ranges = next;
         addresses = List.copyOf(all);
     }
 
+    boolean isKnown() {
+        return received != null;
+    }
+
     List<String> addresses() {
         return addresses;
+    }
+
+    /// Whether a node has reported protocol 2, which all nodes then have.
+    boolean hasProtocol2() {
+        return protocol >= 2;
     }
 
     /// Whether [#logMicros] is recent enough for the expiry of a write.

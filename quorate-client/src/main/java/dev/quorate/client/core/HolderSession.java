@@ -78,6 +78,15 @@ final class HolderSession {
         return hasEnded;
     }
 
+    /// Whether its renewals have failed for long: little time is left until its loss, or it cannot
+    /// be opened after one.
+    boolean isOverdue() {
+        return !hasEnded
+                && (validUntil == null
+                        ? core.wasLost()
+                        : validUntil.nanos() - core.timers.nanos() < lifetimeMillis * MILLI / 4);
+    }
+
     long nextNumber() {
         return ++lastNumber;
     }
@@ -158,7 +167,7 @@ final class HolderSession {
         RetriedCall[] call = new RetriedCall[1];
         call[0] =
                 core.call(
-                        ClientCommand.of(ClientCommand.Kind.PLAIN, "Q.RELEASE", id, number),
+                        ClientCommand.of(ClientCommand.Kind.CONTROL, "Q.RELEASE", id, number),
                         lifetimeMillis * MILLI,
                         "",
                         end -> {
@@ -178,6 +187,14 @@ final class HolderSession {
             return;
         }
         hasEnded = true;
+        if (id != 0) {
+            core.sessionLost(
+                    id,
+                    claims.stream()
+                            .filter(SessionClaim::isGiven)
+                            .map(SessionClaim::toString)
+                            .toList());
+        }
         core.timers.cancel(expiry);
         core.timers.cancel(nextRenewal);
         cancelRenewals();

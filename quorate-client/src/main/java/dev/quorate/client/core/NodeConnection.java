@@ -13,9 +13,12 @@ final class NodeConnection {
     /// Well below the limit of a node, which would stop reading, and so ignore the probes.
     private static final int IN_FLIGHT_MAX = 256;
 
+    /// A node runs 1,024 commands of a connection.
+    private static final int WAITS_MAX = 1_000;
+
     final long id;
     final String address;
-    final boolean isForSessions;
+    final ClientCommand.Pool pool;
     private final ClientNetwork network;
     private final RespStream stream = new RespStream();
     private final Map<Long, Attempt> inFlight = new LinkedHashMap<>();
@@ -24,6 +27,9 @@ final class NodeConnection {
 
     /// When bytes last arrived, or a wait for them began.
     long heardNanos;
+
+    /// When it was opened, or last chosen for a call.
+    long usedNanos;
 
     /// Whether a probe was sent since then.
     boolean isProbed;
@@ -42,12 +48,12 @@ final class NodeConnection {
     NodeConnection(
             long id,
             String address,
-            boolean isForSessions,
+            ClientCommand.Pool pool,
             List<String> login,
             ClientNetwork network) {
         this.id = id;
         this.address = address;
-        this.isForSessions = isForSessions;
+        this.pool = pool;
         this.network = network;
         List<String> hello = new ArrayList<>(List.of("HELLO", "3"));
         if (!login.isEmpty()) {
@@ -64,7 +70,7 @@ final class NodeConnection {
     }
 
     boolean hasRoom() {
-        return inFlight.size() < IN_FLIGHT_MAX;
+        return inFlight.size() < (pool == ClientCommand.Pool.WAITS ? WAITS_MAX : IN_FLIGHT_MAX);
     }
 
     boolean isWaiting() {

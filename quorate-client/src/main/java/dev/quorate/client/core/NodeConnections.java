@@ -1,17 +1,20 @@
 package dev.quorate.client.core;
 
 import dev.quorate.client.resp.RespValue;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The connections of a client: opens them when they are needed, chooses one for each attempt, and
-/// closes those whose node is silent.
+/// closes those whose node is silent, and those that are not needed any more.
 final class NodeConnections {
     private static final long SECOND = ClientTime.SECOND_NANOS;
     private static final long CHECK_NANOS = SECOND / 4;
@@ -21,6 +24,12 @@ final class NodeConnections {
     private static final long FAILING_NANOS = 5 * SECOND;
     private static final int CONNECTING_MAX = 3;
     private static final int PER_NODE_MAX = 8;
+    private static final int WAITING_PER_NODE_MAX = 64;
+
+    /// Another node is tried only if the last one has not accepted the client within this time.
+    private static final long STAGGER_NANOS = SECOND / 5;
+
+    private static final long IDLE_NANOS = 20 * SECOND;
     private static final List<String> REFUSED_LOGINS =
             List.of("WRONGPASS", "NOAUTH", "NOPERM", "DENIED");
 
@@ -31,10 +40,15 @@ final class NodeConnections {
     private final RandomGenerator random;
     private final Map<Long, NodeConnection> open = new LinkedHashMap<>();
     private final Map<String, Outage> outages = new LinkedHashMap<>();
-    private final Set<Runnable> waiting = new LinkedHashSet<>();
+    private final Map<ClientCommand.Pool, Set<Runnable>> waiting =
+            new EnumMap<>(ClientCommand.Pool.class);
+    private final ClientObserver observer;
     private long lastId;
     private long refreshNanos;
     private boolean isChecking;
+
+    /// Whether it connects without a call, because the application follows the state.
+    boolean staysConnected;
 
     /// The failures of an address since its last login.
     ///
@@ -46,7 +60,9 @@ final class NodeConnections {
             ClientSettings settings,
             ClientNetwork network,
             ClientTimers timers,
-            RandomGenerator random) {
+            RandomGenerator random,
+            ClientObserver observer) {
+        this.observer = observer;
         this.settings = settings;
         this.network = network;
         this.timers = timers;
@@ -59,84 +75,129 @@ final class NodeConnections {
     ///
     /// @param avoided the address of an attempt that has failed; used only if no other one is ready
     @Nullable NodeConnection choose(ClientCommand command, String avoided) {
-        boolean isForSessions = command.kind() == ClientCommand.Kind.SESSION;
+        NodeConnection chosen = find(command, avoided);
+        if (chosen != null) {
+            chosen.usedNanos = timers.nanos();
+        }
+        return chosen;
+    }
+
+    private @Nullable NodeConnection find(ClientCommand command, String avoided) {
         String leader = command.key() == null ? null : map.leaderOf(command.key());
         if (leader != null && avoided.isEmpty()) {
-            NodeConnection direct = readyAt(leader, isForSessions);
+            NodeConnection direct = readyAt(leader, command);
             if (direct != null) {
                 return direct;
             }
-            connect(leader, isForSessions);
+            connect(leader, command.pool());
         }
         // retries go round all nodes; other commands stay with one, which keeps their order
         List<String> all = map.addresses();
         int first = all.indexOf(avoided) + 1;
-        int connecting = 0;
-        NodeConnection ready = avoided.isEmpty() ? oldestReady(isForSessions) : null;
+        NodeConnection ready =
+                avoided.isEmpty()
+                        ? oldest(one -> isUsable(one, command) && one.failingSince == null)
+                        : null;
         int shift = avoided.isEmpty() && ready == null ? random.nextInt(all.size()) : 0;
         for (int i = 0; i < all.size() && ready == null; i++) {
             String address = all.get((first + shift + i) % all.size());
-            ready = readyAt(address, isForSessions);
-            if (ready == null && connecting < CONNECTING_MAX && connect(address, isForSessions)) {
-                connecting++;
+            if (address.equals(avoided) && isOpeningAnother(command.pool(), avoided)) {
+                break;
+            }
+            ready = readyAt(address, command);
+            if (ready == null && mayTryAnother(command.pool())) {
+                connect(address, command.pool());
             }
         }
         return ready;
     }
 
-    private @Nullable NodeConnection oldestReady(boolean isForSessions) {
+    /// Whether a retry should wait for a connection to another node, which may soon be ready.
+    private boolean isOpeningAnother(ClientCommand.Pool pool, String avoided) {
+        return oldest(one ->
+                one.pool == pool
+                        && !one.isReady()
+                        && !one.address.equals(avoided)
+                        && timers.nanos() - one.usedNanos < PROBE_NANOS / 2)
+                != null;
+    }
+
+    private boolean mayTryAnother(ClientCommand.Pool pool) {
+        int connecting = 0;
         for (NodeConnection one : open.values()) {
-            if (isUsable(one, isForSessions) && one.failingSince == null) {
+            if (one.pool == pool
+                    && !one.isReady()
+                    && (timers.nanos() - one.usedNanos < STAGGER_NANOS
+                            || ++connecting >= CONNECTING_MAX)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private @Nullable NodeConnection oldest(Predicate<NodeConnection> fits) {
+        for (NodeConnection one : open.values()) {
+            if (fits.test(one)) {
                 return one;
             }
         }
         return null;
     }
 
-    private @Nullable NodeConnection readyAt(String address, boolean isForSessions) {
-        for (NodeConnection one : open.values()) {
-            if (one.address.equals(address) && isUsable(one, isForSessions)) {
-                return one;
-            }
-        }
-        return null;
+    private @Nullable NodeConnection readyAt(String address, ClientCommand command) {
+        return oldest(one -> one.address.equals(address) && isUsable(one, command));
     }
 
-    private static boolean isUsable(NodeConnection one, boolean isForSessions) {
-        return one.isForSessions == isForSessions && one.isReady() && one.hasRoom();
+    private static boolean isUsable(NodeConnection one, ClientCommand command) {
+        return one.pool == command.pool()
+                && one.isReady()
+                && (one.hasRoom() || command.kind() == ClientCommand.Kind.SESSION);
     }
 
-    /// @return whether a connection to this address is being opened
-    private boolean connect(String address, boolean isForSessions) {
+    /// Opens a connection, unless one to this address is being opened, or has just failed.
+    private void connect(String address, ClientCommand.Pool pool) {
         int count = 0;
         for (NodeConnection one : open.values()) {
-            if (one.address.equals(address) && one.isForSessions == isForSessions) {
+            if (one.address.equals(address) && one.pool == pool) {
                 if (!one.isReady()) {
-                    return true;
+                    return;
                 }
                 count++;
             }
         }
         Outage outage = outages.get(address);
-        if (count >= PER_NODE_MAX || (outage != null && timers.nanos() - outage.retryNanos() < 0)) {
-            return false;
+        if (count < (pool == ClientCommand.Pool.WAITS ? WAITING_PER_NODE_MAX : PER_NODE_MAX)
+                && (outage == null || timers.nanos() - outage.retryNanos() >= 0)) {
+            NodeConnection created =
+                    new NodeConnection(++lastId, address, pool, settings.login(), network);
+            created.heardNanos = timers.nanos();
+            created.usedNanos = timers.nanos();
+            open.put(created.id, created);
+            planCheck();
         }
-        NodeConnection created =
-                new NodeConnection(++lastId, address, isForSessions, settings.login(), network);
-        created.heardNanos = timers.nanos();
-        open.put(created.id, created);
-        planCheck();
-        return true;
     }
 
-    /// Runs an action once, when [#choose] may have another result.
-    void await(Runnable action) {
-        waiting.add(action);
+    /// Runs an action once, when [#choose] may have another result for a pool.
+    void await(ClientCommand.Pool pool, Runnable action) {
+        waitingIn(pool).add(action);
         planCheck();
     }
 
-    void stopAwaiting(Runnable action) {
-        waiting.remove(action);
+    void stopAwaiting(ClientCommand.Pool pool, Runnable action) {
+        waitingIn(pool).remove(action);
+    }
+
+    private Set<Runnable> waitingIn(ClientCommand.Pool pool) {
+        return waiting.computeIfAbsent(pool, unused -> new LinkedHashSet<>());
+    }
+
+    /// Whether some node has accepted this client.
+    boolean isConnected() {
+        return oldest(NodeConnection::isReady) != null;
+    }
+
+    boolean isOpen(NodeConnection connection) {
+        return open.containsKey(connection.id);
     }
 
     /// The error with which a node has refused this client, if no other node may still accept it.
@@ -188,9 +249,10 @@ final class NodeConnections {
         if (attempt != null) {
             attempt.replied(reply);
         }
-        if (!waiting.isEmpty()) {
-            Runnable oldest = waiting.iterator().next();
-            waiting.remove(oldest);
+        Set<Runnable> others = waitingIn(connection.pool);
+        if (!others.isEmpty()) {
+            Runnable oldest = others.iterator().next();
+            others.remove(oldest);
             oldest.run();
         }
     }
@@ -218,7 +280,9 @@ final class NodeConnections {
         connection.countUntagged();
         if (connection.isReady()) {
             map.update(reply, timers.now());
-            outages.remove(connection.address);
+            if (outages.remove(connection.address) != null) {
+                observer.reconnected(connection.address);
+            }
             outages.keySet().retainAll(map.addresses());
             refreshNanos = timers.nanos() + REFRESH_NANOS;
             wakeAll();
@@ -237,6 +301,9 @@ final class NodeConnections {
         Outage before = outages.get(connection.address);
         int failures = before == null ? 1 : before.failures() + 1;
         String sentence = connection.address + ": " + cause;
+        if (before == null) {
+            observer.connectionLost(connection.address, cause);
+        }
         outages.put(
                 connection.address,
                 new Outage(
@@ -269,13 +336,16 @@ final class NodeConnections {
     }
 
     private void wakeAll() {
-        List<Runnable> all = List.copyOf(waiting);
+        List<Runnable> all = waiting.values().stream().flatMap(Set::stream).toList();
         waiting.clear();
         all.forEach(Runnable::run);
     }
 
-    private void planCheck() {
-        if (!isChecking && !(open.isEmpty() && waiting.isEmpty())) {
+    void planCheck() {
+        if (!isChecking
+                && (staysConnected
+                        || !open.isEmpty()
+                        || waiting.values().stream().anyMatch(some -> !some.isEmpty()))) {
             isChecking = true;
             long dueNanos = timers.nanos() + CHECK_NANOS;
             timers.after(CHECK_NANOS, () -> check(timers.nanos() - dueNanos));
@@ -293,15 +363,30 @@ final class NodeConnections {
                 disconnected(one.id, "it does not reply", /* isFinal= */ false);
             } else if (silentNanos > PROBE_NANOS && one.isReady() && !one.isProbed) {
                 probe(one);
+            } else if (isSpare(one)) {
+                open.remove(one.id);
+                var unused = one.close();
             }
         }
-        NodeConnection any = oldestReady(/* isForSessions= */ false);
+        if (staysConnected && !isConnected()) {
+            var unused = choose(ClientCommand.of(ClientCommand.Kind.CONTROL, "Q.INFO"), "");
+        }
+        NodeConnection any =
+                Optional.ofNullable(oldest(one -> one.isReady() && one.failingSince == null))
+                        .orElseGet(() -> oldest(NodeConnection::isReady));
         if (any != null && timers.nanos() - refreshNanos >= 0) {
-            refreshNanos = timers.nanos() + REFRESH_NANOS;
+            refreshNanos = timers.nanos() + (staysConnected ? 2 * PROBE_NANOS : REFRESH_NANOS);
             probe(any);
         }
         wakeAll();
         planCheck();
+    }
+
+    /// Whether a connection is idle, and another one is ready.
+    private boolean isSpare(NodeConnection one) {
+        return !one.isWaiting()
+                && timers.nanos() - one.usedNanos > IDLE_NANOS
+                && oldest(other -> other.isReady() && other.id != one.id) != null;
     }
 
     /// Asks for `Q.INFO`, unless that was done since the connection's last bytes.
@@ -335,6 +420,7 @@ final class NodeConnections {
     }
 
     void close() {
+        staysConnected = false;
         open.values().forEach(NodeConnection::close);
         open.clear();
         waiting.clear();

@@ -23,7 +23,7 @@ public final class RetriedCall {
 
     private static final List<String> RESULTS =
             List.of("REFUSED", "FAILED", "ENDED", "RELEASED", "COMPACTED");
-    private static final List<String> RETRIED =
+    static final List<String> RETRIED =
             List.of("TRYAGAIN", "UNKNOWN", "LOADING", "BUSY", "CLUSTERDOWN");
 
     private final ClientCore core;
@@ -34,12 +34,17 @@ public final class RetriedCall {
     private final ClientTimers.Timer deadline;
     private ClientTimers.Timer pause = ClientTimers.Timer.NONE;
     private List<String> identity = List.of();
+    private WriteSeries.@Nullable Place place;
     private long limitNanos = FIRST_LIMIT_NANOS;
     private String avoided;
     private String address = "";
     private int failures;
     private boolean isInFlight;
     private boolean hasEnded;
+
+    /// Whether it asks for a timed lock.
+    boolean isTimedRequest;
+
     private @Nullable String lastFailure;
 
     /// The first attempt without a certain outcome: from then on, only a result is certain.
@@ -66,12 +71,25 @@ public final class RetriedCall {
         return address;
     }
 
+    /// Whether some attempt may have been applied without a reply.
+    boolean hadDoubt() {
+        return doubt != null;
+    }
+
     private void send() {
         if (hasEnded) {
             return;
         }
         NodeConnections connections = core.connections;
         NodeConnection connection = connections.choose(command, avoided);
+        if (connection != null && command.needsProtocol2() && !connections.map.hasProtocol2()) {
+            connections.refreshSoon();
+            fail(
+                    "INVALID",
+                    "UNSUPPORTED this call needs cluster version 6: upgrade all nodes, and see"
+                            + " `quorate upgrade`");
+            return;
+        }
         if (connection != null && identify(connection)) {
             isInFlight = true;
             core.counters.retries += address.isEmpty() ? 0 : 1;
@@ -81,7 +99,7 @@ public final class RetriedCall {
         }
         RespValue.Failure refusal = connections.refusal();
         if (refusal == null) {
-            connections.await(resume);
+            connections.await(command.pool(), resume);
         } else {
             fail(refusal.code(), refusal.message());
         }
@@ -91,16 +109,22 @@ public final class RetriedCall {
     ///
     /// @return false while log time is not known
     private boolean identify(NodeConnection connection) {
-        if (command.kind() != ClientCommand.Kind.WRITE || !identity.isEmpty()) {
+        ClusterMap map = core.connections.map;
+        boolean needsId =
+                map.hasProtocol2() ? command.isWrite() : command.kind() == ClientCommand.Kind.WRITE;
+        if (!needsId || !identity.isEmpty()) {
             return true;
         }
-        ClusterMap map = core.connections.map;
         if (!map.hasLogTime(core.timers.now())) {
             core.connections.probe(connection);
             return false;
         }
         long expiry = map.logMicros(core.timers.now()) + leftNanos() / 1_000 + GRACE_MICROS;
-        identity = List.of("ID", core.newId(), Long.toString(expiry));
+        place = map.hasProtocol2() ? core.series.next() : null;
+        identity =
+                place == null
+                        ? List.of("ID", core.newId(), Long.toString(expiry))
+                        : place.words(expiry);
         return true;
     }
 
@@ -123,6 +147,7 @@ public final class RetriedCall {
     private final class Sent implements NodeConnection.Attempt {
         private final NodeConnection connection;
         private final ClientTime time = core.timers.now();
+        private final WriteSeries.@Nullable Place own = place;
 
         Sent(NodeConnection connection) {
             this.connection = connection;
@@ -133,6 +158,9 @@ public final class RetriedCall {
             isInFlight = false;
             RespValue.Failure error = reply instanceof RespValue.Failure one ? one : null;
             core.connections.served(connection, error != null && RETRIED.contains(error.code()));
+            if (own != null && (error == null || !error.code().equals("TRYAGAIN"))) {
+                own.used(connection, reply.textLength());
+            }
             if (error == null || RESULTS.contains(error.code())) {
                 end(new CallEnd.Replied(reply, time, connection.address));
             } else if (RETRIED.contains(error.code())) {
@@ -156,6 +184,14 @@ public final class RetriedCall {
             lastFailure = cause;
             doubt = doubt == null && mayBeApplied ? cause : doubt;
             avoided = connection.address;
+            if (doubt == null && own != null) {
+                // no attempt with this number is applied, and an open one would hold back later
+                // results
+                own.close();
+                place = null;
+                identity = List.of();
+                core.series.hurry();
+            }
             if (core.timers.nanos() - time.nanos() >= limitNanos) {
                 limitNanos = Math.min(2 * limitNanos, LIMIT_NANOS_MAX);
             }
@@ -202,7 +238,10 @@ public final class RetriedCall {
         hasEnded = true;
         core.timers.cancel(deadline);
         core.timers.cancel(pause);
-        core.connections.stopAwaiting(resume);
+        core.connections.stopAwaiting(command.pool(), resume);
+        if (place != null) {
+            place.close();
+        }
         core.ended(this);
     }
 }

@@ -1,5 +1,7 @@
 package dev.quorate.client.core;
 
+import dev.quorate.client.resp.RespValue;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// A client's place in the queue of a lock or an election, or its announcement. A caller that still
@@ -10,18 +12,28 @@ public final class SessionClaim {
 
     private static final long POLL_LIMIT_NANOS = 10 * ClientTime.SECOND_NANOS;
 
+    /// A caller with less time only tries: its place would still be in the queue when it has left.
+    private static final long QUEUE_NANOS_MIN = 100 * ClientTime.MILLI_NANOS;
+
+    private static final long TRY_PAUSE_NANOS = 20 * ClientTime.MILLI_NANOS;
+
     private final ClientCore core;
     private final Spec spec;
     private final Listener listener;
     private final long waitUntilNanos;
     private HolderSession session;
     private ClientTimers.Timer deadline = ClientTimers.Timer.NONE;
+    private ClientTimers.Timer pause = ClientTimers.Timer.NONE;
     private @Nullable RetriedCall call;
     private long number;
     private long token;
     private boolean isGiven;
     private boolean isFirst;
     private boolean hasEnded;
+
+    /// Whether an earlier attempt of the present command may still arrive.
+    private boolean mayBeCopied;
+
     String lastFailure = "";
 
     /// What a claim is for. The names are part of the protocol.
@@ -78,22 +90,43 @@ public final class SessionClaim {
     void send() {
         if (session.isOpen() && !hasEnded) {
             number = session.nextNumber();
-            // a lock that is free needs one round trip
-            long waitMillis =
-                    spec.kind() == Kind.LOCK
-                            ? Math.min(pollMillis(), spec.replyNanos() / ClientTime.MILLI_NANOS / 4)
-                            : 0;
-            ask(
-                    "",
-                    "Q.CLAIM",
-                    session.id(),
-                    number,
-                    spec.kind(),
-                    spec.name(),
-                    "VALUE",
-                    spec.value(),
-                    "TIMEOUT",
-                    waitMillis);
+            if (isTry()) {
+                ask(ClientCommand.Kind.CONTROL, "", "Q.TRY", session.id(), number, spec.name());
+            } else {
+                // a lock that is free needs one round trip
+                ask(
+                        ClientCommand.Kind.CONTROL,
+                        "",
+                        "Q.CLAIM",
+                        session.id(),
+                        number,
+                        spec.kind(),
+                        spec.name(),
+                        "VALUE",
+                        spec.value(),
+                        "TIMEOUT",
+                        0);
+            }
+        }
+    }
+
+    private boolean isTry() {
+        return spec.kind() == Kind.LOCK
+                && spec.waitNanos() < QUEUE_NANOS_MIN
+                && core.connections.map.hasProtocol2();
+    }
+
+    /// Another holder has the lock. A late copy of the try must not get it (rule C8).
+    private void refused() {
+        if (mayBeCopied) {
+            session.release(number, () -> {});
+        }
+        number = 0;
+        long leftNanos = waitUntilNanos - core.timers.nanos();
+        if (leftNanos > 0) {
+            pause = core.timers.after(Math.min(leftNanos, TRY_PAUSE_NANOS), this::send);
+        } else {
+            miss();
         }
     }
 
@@ -104,21 +137,28 @@ public final class SessionClaim {
                 : POLL_MILLIS;
     }
 
-    private void ask(String avoided, Object... words) {
-        ClientCommand command = ClientCommand.of(ClientCommand.Kind.PLAIN, words);
-        call = core.call(command, POLL_LIMIT_NANOS, avoided, end -> replied(end, words));
+    private void ask(ClientCommand.Kind kind, String avoided, Object... words) {
+        mayBeCopied = false;
+        ask(ClientCommand.of(kind, words), avoided);
     }
 
-    private void replied(CallEnd end, Object[] words) {
+    private void ask(ClientCommand command, String avoided) {
+        call = core.call(command, POLL_LIMIT_NANOS, avoided, end -> replied(end, command));
+    }
+
+    private void replied(CallEnd end, ClientCommand command) {
+        mayBeCopied |= call != null && (call.hadDoubt() || end instanceof CallEnd.NotApplied);
         if (end instanceof CallEnd.NotApplied refusal) {
             lastFailure = refusal.sentence();
             if (refusal.code().equals("TRYAGAIN")) {
-                ask("", words);
+                ask(command, "");
             } else {
                 fail(refusal);
             }
         } else if (end instanceof CallEnd.Replied reply) {
-            if (reply.code().isEmpty()) {
+            if (reply.value() instanceof RespValue.Nil) {
+                refused();
+            } else if (reply.code().isEmpty()) {
                 queued(reply);
             } else if (reply.code().equals("ENDED")) {
                 session.end();
@@ -148,7 +188,14 @@ public final class SessionClaim {
             if (!isGiven && deadline.equals(ClientTimers.Timer.NONE)) {
                 deadline = core.timers.after(waitUntilNanos - core.timers.nanos(), this::miss);
             }
-            ask(reply.address(), "Q.AWAIT", session.id(), number, "TIMEOUT", POLL_MILLIS);
+            ask(
+                    ClientCommand.Kind.WAIT,
+                    reply.address(),
+                    "Q.AWAIT",
+                    session.id(),
+                    number,
+                    "TIMEOUT",
+                    POLL_MILLIS);
         }
     }
 
@@ -215,7 +262,17 @@ public final class SessionClaim {
         }
     }
 
+    boolean isGiven() {
+        return isGiven;
+    }
+
+    @Override
+    public String toString() {
+        return spec.kind().name().toLowerCase(Locale.ROOT) + " " + spec.name();
+    }
+
     private void cancelCall() {
+        core.timers.cancel(pause);
         if (call != null) {
             call.cancel();
         }

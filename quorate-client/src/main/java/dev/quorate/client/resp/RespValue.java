@@ -64,4 +64,16 @@ public sealed interface RespValue {
         }
         return kind.cast(this);
     }
+
+    /// The number of characters in its texts.
+    default long textLength() {
+        if (this instanceof Items list) {
+            return list.items().stream().mapToLong(RespValue::textLength).sum();
+        }
+        return this instanceof Binary binary
+                ? binary.value().toByteArray().length
+                : this instanceof Text
+                        ? text().length()
+                        : this instanceof Failure failure ? failure.message().length() : 0;
+    }
 }

@@ -2,6 +2,7 @@ package dev.quorate.client.socket;
 
 import dev.quorate.client.core.ClientCore;
 import dev.quorate.client.core.ClientNetwork;
+import dev.quorate.client.core.ClientObserver;
 import dev.quorate.client.core.ClientSettings;
 import dev.quorate.client.core.ClientTime;
 import java.net.InetSocketAddress;
@@ -35,16 +36,19 @@ public final class ClientDriver {
     private long wakeNanos;
     private boolean isStopped;
 
-    private ClientDriver(ClientSettings settings, @Nullable SSLContext tls) {
+    private ClientDriver(
+            ClientSettings settings, @Nullable SSLContext tls, ClientObserver observer) {
         this.tls = tls;
-        core = new ClientCore(settings, new Sockets(), new SecureRandom(), now());
+        core = new ClientCore(settings, new Sockets(), new SecureRandom(), now(), observer);
     }
 
     /// Starts the timer.
     ///
     /// @param tls null for plain connections
-    public static ClientDriver start(ClientSettings settings, @Nullable SSLContext tls) {
-        ClientDriver driver = new ClientDriver(settings, tls);
+
+    public static ClientDriver start(
+            ClientSettings settings, @Nullable SSLContext tls, ClientObserver observer) {
+        ClientDriver driver = new ClientDriver(settings, tls, observer);
         daemon("quorate-client-timer", driver::runTimer).start();
         return driver;
     }
@@ -62,7 +66,8 @@ public final class ClientDriver {
                 Integer.parseInt(address.substring(colon + 1)));
     }
 
-    static Thread daemon(String name, Runnable task) {
+    /// A thread that does not keep the JVM running.
+    public static Thread daemon(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;
@@ -117,14 +122,18 @@ public final class ClientDriver {
     }
 
     /// Closes the core; the future completes when its session and its sockets are closed.
-    public CompletableFuture<Void> close() {
+    ///
+    /// @param releases see [ClientCore#close]
+    public CompletableFuture<Void> close(boolean releases) {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         run(core ->
-                core.close(() -> {
-                    isStopped = true;
-                    earlier.signal();
-                    closed.complete(null);
-                }));
+                core.close(
+                        releases,
+                        () -> {
+                            isStopped = true;
+                            earlier.signal();
+                            closed.complete(null);
+                        }));
         return closed;
     }
 

@@ -4,10 +4,16 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.SocketException;
 import java.security.cert.CertificateException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiConsumer;
@@ -21,13 +27,18 @@ import org.jspecify.annotations.Nullable;
 /// One blocking socket, with a thread that reads and one that writes. Thread-safe.
 final class SocketConnection {
     private static final int CONNECT_MILLIS = 5_000;
+
+    /// For an address after which the name has others.
+    private static final int FIRST_CONNECT_MILLIS = 1_500;
+
     private static final int BUFFER_BYTES = 32 << 10;
 
     private final String address;
     private final @Nullable SSLContext tls;
     private final ObjIntConsumer<byte[]> received;
     private final BiConsumer<String, Boolean> ended;
-    private final Socket plain = new Socket(Proxy.NO_PROXY);
+    private volatile Socket plain = new Socket(Proxy.NO_PROXY);
+    private volatile boolean isClosed;
     private final BlockingQueue<byte[]> unsent = new LinkedBlockingQueue<>();
     private final Thread writer;
 
@@ -54,6 +65,7 @@ final class SocketConnection {
 
     /// Closes the socket below TLS, whose own close could block.
     void close() {
+        isClosed = true;
         writer.interrupt();
         try {
             plain.close();
@@ -83,9 +95,7 @@ final class SocketConnection {
 
     private Socket connect() throws IOException {
         InetSocketAddress target = ClientDriver.parse(address);
-        plain.setTcpNoDelay(true);
-        plain.connect(
-                new InetSocketAddress(target.getHostString(), target.getPort()), CONNECT_MILLIS);
+        connectToAny(target);
         if (tls == null) {
             return plain;
         }
@@ -99,6 +109,30 @@ final class SocketConnection {
         secured.setSSLParameters(parameters);
         secured.startHandshake();
         return secured;
+    }
+
+    /// Tries the addresses of the name in random order, which also spreads the clients.
+    private void connectToAny(InetSocketAddress target) throws IOException {
+        List<InetAddress> all =
+                new ArrayList<>(List.of(InetAddress.getAllByName(target.getHostString())));
+        Collections.shuffle(all);
+        for (Iterator<InetAddress> next = all.iterator(); ; ) {
+            InetSocketAddress one = new InetSocketAddress(next.next(), target.getPort());
+            try {
+                if (isClosed) {
+                    throw new SocketException("the connection is closed");
+                }
+                plain.setTcpNoDelay(true);
+                plain.connect(one, next.hasNext() ? FIRST_CONNECT_MILLIS : CONNECT_MILLIS);
+                return;
+            } catch (IOException failure) {
+                plain.close();
+                if (isClosed || !next.hasNext()) {
+                    throw failure;
+                }
+                plain = new Socket(Proxy.NO_PROXY);
+            }
+        }
     }
 
     private void read(InputStream in) {

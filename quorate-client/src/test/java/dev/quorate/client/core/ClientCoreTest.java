@@ -28,6 +28,7 @@ class ClientCoreTest {
     private final Set<String> silent = new HashSet<>();
     private String hello = "%0\r\n";
     private String cluster = "c1";
+    private int protocol = 1;
     private String slots = "*0\r\n";
     private ClientTime now = new ClientTime(Long.MAX_VALUE - SECOND, 5);
     private final ClientCore core =
@@ -35,7 +36,8 @@ class ClientCoreTest {
                     new ClientSettings(List.of("a:1", "b:1"), List.of(), 15_000),
                     new Nodes(),
                     new Random(1),
-                    now);
+                    now,
+                    ClientObserver.NONE);
 
     private record Sent(long connection, String address, String tag, List<String> words) {
         String text() {
@@ -54,7 +56,15 @@ class ClientCoreTest {
             RespStream stream = new RespStream();
             stream.add(bytes, bytes.length);
             List<String> words = stream.next().items().stream().map(RespValue::text).toList();
-            String info = "*4\r\n:1\r\n+" + cluster + "\r\n:" + LOG_MICROS + "\r\n" + slots;
+            String info =
+                    "*4\r\n:"
+                            + protocol
+                            + "\r\n+"
+                            + cluster
+                            + "\r\n:"
+                            + LOG_MICROS
+                            + "\r\n"
+                            + slots;
             if (words.get(0).equals("Q.TAG") && !words.get(2).equals("Q.INFO")) {
                 sent.add(
                         new Sent(
@@ -244,7 +254,8 @@ class ClientCoreTest {
         pass(3_000);
         Sent renewal = last();
         assertThat(renewal.text()).isEqualTo("Q.SESSION RENEW 9");
-        assertThat(renewal.connection()).isNotEqualTo(sent.get(1).connection());
+        write("k");
+        assertThat(renewal.connection()).isNotEqualTo(last().connection());
         pass(1_000);
         reply(renewal, ":14000");
         pass(7_990);
@@ -299,7 +310,7 @@ class ClientCoreTest {
     void closingReportsTheLossBeforeTheSessionEnds() {
         heldLock();
         write("k");
-        step(() -> core.close(() -> events.add("closed")));
+        step(() -> core.close(/* releases= */ true, () -> events.add("closed")));
         assertThat(events).endsWith("lost");
         assertThat(ends).singleElement().isInstanceOf(CallEnd.InDoubt.class);
         assertThat(last().text()).isEqualTo("Q.SESSION CLOSE 9");
@@ -310,5 +321,95 @@ class ClientCoreTest {
         lock(0);
         assertThat(ends).endsWith(ClientCore.CLOSED);
         assertThat(events).endsWith("CLOSED");
+    }
+
+    private List<Sent> sent(String command) {
+        return sent.stream().filter(one -> one.words().get(0).equals(command)).toList();
+    }
+
+    @Test
+    void resultsAreAcknowledgedUpToTheOldestOpenWriteAndASlowOneEndsItsSeries() {
+        protocol = 2;
+        String large = "+" + "x".repeat(300_000);
+        List.of("a", "slow", "b").forEach(this::write);
+        List<Sent> writes = sent("Q.WRITE");
+        String series = writes.get(0).words().get(6);
+
+        reply(writes.get(2), "+1");
+        reply(writes.get(0), large);
+        assertThat(last().text()).isEqualTo("Q.ACK " + series + " 1");
+        reply(last(), "+OK");
+
+        pass(1_100);
+        write("c");
+        assertThat(last().words().get(6)).isNotEqualTo(series);
+        reply(writes.get(1), "+1");
+        pass(200);
+        assertThat(last().text()).isEqualTo("Q.ACK " + series + " 3");
+    }
+
+    @Test
+    void aWriteKeepsItsNumberOnlyWhileAnAttemptMayBeApplied() {
+        protocol = 2;
+        write("k");
+        for (String error : List.of("-TRYAGAIN full", "-UNKNOWN link broke", "-TRYAGAIN full")) {
+            reply(last(), error);
+            pass(100);
+        }
+
+        assertThat(sent("Q.WRITE"))
+                .extracting(one -> one.words().get(7))
+                .containsExactly("1", "2", "2", "2");
+    }
+
+    @Test
+    void aTryThatMayHaveALateCopyIsReleased() {
+        protocol = 2;
+        lock(0);
+        assertThat(last().text()).isEqualTo("Q.TRY 9 1 x");
+        reply(last(), "_");
+        lock(0);
+        reply(last(), "-UNKNOWN no reply");
+        pass(20);
+        reply(last(), "_");
+
+        assertThat(events).containsExactly("missed", "missed");
+        assertThat(sent("Q.RELEASE")).extracting(Sent::text).containsExactly("Q.RELEASE 9 2");
+    }
+
+    @Test
+    void aHolderHasOneConnectionAndWaitsTakeNoRoomFromCalls() {
+        heldLock();
+        assertThat(open).hasSize(1);
+
+        step(() -> {
+            for (int i = 0; i < 5_000; i++) {
+                core.call(
+                        ClientCommand.of(ClientCommand.Kind.WAIT, "Q.CHANGES"),
+                        60 * SECOND,
+                        ends::add);
+            }
+        });
+        write("k");
+
+        assertThat(sent("Q.CHANGES"))
+                .hasSize(5_000)
+                .noneMatch(one -> one.connection() == last().connection());
+        assertThat(last().text()).startsWith("Q.WRITE");
+    }
+
+    /// Rule C10: otherwise a successor would begin beside a holder that has not stopped.
+    @Test
+    void theEndWaitsForReleasesOfTimedLocksAndMayLeaveTheSession() {
+        heldLock();
+        step(() -> core.timedHolder("job").take(1_000, 10 * SECOND, ends::add));
+
+        step(() -> core.close(/* releases= */ false, () -> events.add("closed")));
+
+        assertThat(last().text()).matches("Q.KEEP job .* " + Long.MAX_VALUE + " 0");
+        assertThat(events).doesNotContain("closed");
+        reply(last(), ":0");
+        assertThat(events).endsWith("closed");
+        assertThat(sent("Q.SESSION")).noneMatch(one -> one.text().contains("CLOSE"));
     }
 }

@@ -89,7 +89,8 @@ final class ClientFields {
                 .sequence(1, table.sessions().stream().map(ClientFields::session).toList())
                 .sequence(2, table.claims().stream().map(ClientFields::claim).toList())
                 .sequence(3, table.holds().stream().map(ClientFields::hold).toList())
-                .number(4, table.lastSession());
+                .number(4, table.lastSession())
+                .number(5, table.forgottenMicros());
     }
 
     private static byte[] session(ClaimSession session) {
@@ -143,6 +144,7 @@ final class ClientFields {
             table = table.with(readStoredHold(new FieldReader("timed lock", part)));
         }
         table = table.withLastSession(Math.max(table.lastSession(), from.number(4)));
+        table = table.withForgotten(from.number(5));
         from.requireAllKnown();
         byte[] given = new byte[encoded.remaining()];
         encoded.get(given);

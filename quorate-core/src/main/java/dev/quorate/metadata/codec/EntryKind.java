@@ -475,7 +475,15 @@ public enum EntryKind {
             ClusterVersion.V5,
             ClientChange.EndAll.class,
             (to, _) -> to,
-            from -> new ClientChange.EndAll(from.unknown()));
+            from -> new ClientChange.EndAll(from.unknown())),
+    CLIENT_REQUIRE_FREE(
+            168,
+            ClusterVersion.V6,
+            ClientChange.RequireFree.class,
+            (to, e) -> to.text(1, e.name()).number(2, e.session()).number(3, e.number()),
+            from ->
+                    new ClientChange.RequireFree(
+                            from.text(1), from.number(2), from.number(3), from.unknown()));
 
     private static final List<EntryKind> ALL = List.of(values());
 

@@ -10,20 +10,18 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataOutcome;
 import dev.quorate.metadata.MetadataOutcome.Rejected;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.QueuedClaim;
+import dev.quorate.metadata.RegistryTable;
 import dev.quorate.metadata.TimedHold;
 import dev.quorate.metadata.UnknownFields;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Rules for the sessions, claims and timed locks of clients (rule C4); depend only on the state
-/// and log time.
+/// Rules for the sessions and claims of clients (rule C4); depend only on the state and log time.
 public final class ClientRules {
     /// Bounds the time for which one entry occupies every node.
     private static final int EXPIRIES_MAX = 2_048;
-
-    /// A later copy of a request for a timed lock might not find the record of its first copy.
-    private static final long UNDER_WAY_MICROS_MAX = TimedHold.KEPT_MICROS / 2;
 
     private ClientRules() {}
 
@@ -62,20 +60,20 @@ public final class ClientRules {
             case ClientChange.Renew renew -> store(draft, renew(table, renew, draft.nowMicros));
             case ClientChange.Close close -> close(draft, table, close);
             case ClientChange.Claim claim -> claim(draft, table, claim);
+            case ClientChange.RequireFree free -> requireFree(draft.registry, free);
             case ClientChange.Release release -> release(draft, table, release);
-            case ClientChange.Hold hold ->
-                    hold.number() == 0 ? hold(draft, table, hold) : keep(draft, table, hold);
+            case ClientChange.Hold hold -> TimedLockRules.apply(draft, table, hold);
             case ClientChange.Expire _ -> store(draft, expire(table, draft.nowMicros));
             case ClientChange.EndAll _ -> store(draft, endAll(table));
         };
     }
 
-    private static MetadataOutcome store(MetadataDraft draft, ClientTable next) {
+    static MetadataOutcome store(MetadataDraft draft, ClientTable next) {
         draft.registry = draft.registry.with(next);
         return MetadataDraft.APPLIED;
     }
 
-    private static long token(MetadataDraft draft) {
+    static long token(MetadataDraft draft) {
         return IssuedNumbers.token(draft.index, draft.version, draft.settings);
     }
 
@@ -174,14 +172,24 @@ public final class ClientRules {
                         claim.value(),
                         token(draft),
                         claim.via());
-        Rejected full = excess(table, claim.user(), next.bytes());
+        ClientTable roomy = TimedLockRules.withRoom(draft, table, claim.user(), next.bytes());
+        Rejected full = excess(roomy, claim.user(), next.bytes());
         return full != null
                 ? full
-                : store(draft, table.with(session.using(claim.number())).with(next));
+                : store(draft, roomy.with(session.using(claim.number())).with(next));
+    }
+
+    private static MetadataOutcome requireFree(
+            RegistryTable registry, ClientChange.RequireFree free) {
+        ClientClaim own = registry.clients().claim(free.session(), free.number());
+        long first = QueuedClaim.firstToken(registry, QueuedClaim.LOCK, free.name());
+        return first == Long.MAX_VALUE || own != null
+                ? MetadataDraft.APPLIED
+                : ClaimRefusal.HELD.because("another holder has the lock");
     }
 
     /// The timed locks of nodes have a user's share, whatever the clients take.
-    private static @Nullable Rejected excess(ClientTable table, String user, int bytes) {
+    static @Nullable Rejected excess(ClientTable table, String user, int bytes) {
         int share = ClientTable.BYTES_MAX / ClientTable.SHARES;
         if (table.usage(user).bytes() + bytes > share
                 || (!user.isEmpty() && table.usage().bytes() + bytes > ClientTable.BYTES_MAX)) {
@@ -203,59 +211,6 @@ public final class ClientRules {
         return store(
                 draft,
                 known != null ? table.without(known) : table.with(session.using(release.number())));
-    }
-
-    private static MetadataOutcome hold(
-            MetadataDraft draft, ClientTable table, ClientChange.Hold hold) {
-        TimedHold own = table.hold(hold.name(), hold.holder());
-        if (own != null && own.user().equals(hold.user())) {
-            return own.isHeld(draft.nowMicros) ? MetadataDraft.APPLIED : holdEnded();
-        }
-        TimedHold newest = table.newestHold(hold.name());
-        // two holders in one batch would have the same token
-        if (own != null
-                || (newest != null
-                        && (newest.isHeld(draft.nowMicros) || newest.token() == token(draft)))) {
-            return ClaimRefusal.HELD.because("another holder has the timed lock");
-        }
-        if (draft.nowMicros - hold.sentMicros() > UNDER_WAY_MICROS_MAX) {
-            return ClaimRefusal.LATE.because(
-                    "the request was under way for too long, or its node's clock is behind");
-        }
-        TimedHold next = timed(draft, hold, token(draft));
-        Rejected full = excess(table, hold.user(), next.bytes());
-        return full != null ? full : store(draft, table.with(next));
-    }
-
-    private static MetadataOutcome keep(
-            MetadataDraft draft, ClientTable table, ClientChange.Hold keep) {
-        TimedHold own = table.hold(keep.name(), keep.holder());
-        if (own == null) {
-            return holdEnded();
-        }
-        if (!own.user().equals(keep.user())) {
-            return ClaimRefusal.NOPERM.because("the timed lock belongs to another user");
-        }
-        if (!own.isHeld(draft.nowMicros)) {
-            boolean repeatsRelease = keep.micros() == 0 && keep.number() == own.lastNumber();
-            return repeatsRelease ? MetadataDraft.APPLIED : holdEnded();
-        }
-        return keep.number() <= own.lastNumber()
-                ? MetadataDraft.APPLIED
-                : store(draft, table.with(timed(draft, keep, own.token())));
-    }
-
-    private static TimedHold timed(MetadataDraft draft, ClientChange.Hold hold, long token) {
-        long endsAtMicros =
-                hold.micros() == 0
-                        ? draft.nowMicros
-                        : Math.max(draft.nowMicros, hold.sentMicros()) + hold.micros();
-        return new TimedHold(
-                hold.name(), hold.holder(), hold.user(), token, endsAtMicros, hold.number());
-    }
-
-    private static Rejected holdEnded() {
-        return ClaimRefusal.ENDED.because("this holder's timed lock has ended");
     }
 
     private static ClientTable expire(ClientTable table, long nowMicros) {

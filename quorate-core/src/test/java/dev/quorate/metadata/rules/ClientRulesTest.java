@@ -27,6 +27,7 @@ import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.metadata.Samples;
 import dev.quorate.metadata.TimedHold;
+import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.UnknownFields;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.types.Bytes;
@@ -285,5 +286,66 @@ class ClientRulesTest {
         return Samples.applied(
                         MetadataState.EMPTY, Founding.batch(Samples.CLUSTER, List.of(node), 1, 1))
                 .view();
+    }
+
+    private void raiseToVersion6() {
+        for (int id = 1; id <= 3; id++) {
+            apply(
+                    new TopologyChange.Rejoin(
+                            Samples.node(id)
+                                    .withIncarnation(1)
+                                    .withWire(new WireRange(1, ClusterVersion.V6))));
+        }
+        apply(new MetadataEntry.ClusterVersionBump(state.view().version(), ClusterVersion.V6));
+    }
+
+    /// Rule C9: otherwise finished jobs would use up the locks of their user.
+    @Test
+    void endedTimedLocksMakeRoomAndNoCopyOfThemReturns() {
+        raiseToVersion6();
+        String name = "n".repeat(250);
+        Hold first = new Hold("shop", name, "first", 0, 3_600 * SECOND, nowMicros);
+        apply(hold("live", 0, 3_600));
+        for (int i = 0; i < 6_000; i++) {
+            Hold take =
+                    i == 0 ? first : new Hold("shop", name, "h" + i, 0, 3_600 * SECOND, nowMicros);
+            nowMicros += 1_000;
+            assertThat(apply(take)).isNull();
+            apply(new Hold("shop", name, take.holder(), 1, 0, nowMicros));
+        }
+
+        assertThat(MetadataQuota.CLIENTS.used(state.view(), nowMicros)).isLessThan(0.01);
+        assertThat(table().hold("job", "live")).isNotNull();
+        assertThat(table().hold(name, "first")).isNull();
+        assertThat(apply(first)).isEqualTo(ClaimRefusal.LATE);
+        long session = open("shop");
+        for (int number = 1; number <= 30; number++) {
+            assertThat(apply(claim("shop", session, number, LARGE))).isNull();
+        }
+    }
+
+    @Test
+    void anAbandonedRequestDoesNotTakeItsLockLater() {
+        raiseToVersion6();
+
+        apply(hold("a", Hold.ABANDON, 0));
+
+        assertThat(apply(hold("a", 0, 3_600))).isEqualTo(ClaimRefusal.ENDED);
+        assertThat(apply(hold("b", 0, 3_600))).isNull();
+    }
+
+    /// Rule C8: otherwise a refused try would become first unnoticed.
+    @Test
+    void aTryIsQueuedOnlyIfItIsFirst() {
+        raiseToVersion6();
+        long one = open("shop");
+        long other = open("shop");
+        MetadataEntry winner = ClientChange.RequireFree.before(claim(one, 1), "report", one, 1);
+
+        assertThat(apply(winner)).isNull();
+        assertThat(apply(winner)).as("its copy").isNull();
+        assertThat(apply(ClientChange.RequireFree.before(claim(other, 1), "report", other, 1)))
+                .isEqualTo(ClaimRefusal.HELD);
+        assertThat(table().claimCount()).isEqualTo(1);
     }
 }

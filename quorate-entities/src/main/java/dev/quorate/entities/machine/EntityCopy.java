@@ -3,14 +3,17 @@ package dev.quorate.entities.machine;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.kv.fetch.RowWorkspace;
+import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.transaction.SlotBytes;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import java.util.List;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// The entities of one run of a transaction. Only the rows that handlers touch are fetched and
 /// committed.
@@ -53,6 +56,20 @@ final class EntityCopy implements EntityHost.Copy {
         rows.wrote(name.slot());
         written.accept(keys.entities().head(name).version());
         return result;
+    }
+
+    @Override
+    public @Nullable Bytes keptResult(String scope, String idempotencyKey) {
+        EntityHead kept =
+                rows.keys().entities().head(EntityName.ofTransaction(scope, idempotencyKey));
+        return kept.timerMicros() > access.nextMicros() ? kept.value() : null;
+    }
+
+    @Override
+    public void keepResult(String scope, String idempotencyKey, Bytes result) {
+        EntityName row = EntityName.ofTransaction(scope, idempotencyKey);
+        writes.keep(row, result, access.nextMicros());
+        rows.wrote(row.slot());
     }
 
     @Override

@@ -91,6 +91,18 @@ final class EntityWrites {
         return result;
     }
 
+    /// Stores the result of a transaction for a day.
+    ///
+    /// @throws RejectedException if the disk has no room for it
+    void keep(EntityName row, Bytes result, long micros) {
+        String full = store.growthRefusal(row);
+        if (full != null) {
+            throw rejection(Outcome.Code.OVERLOADED, full);
+        }
+        long untilMicros = micros + EntityRequest.Once.KEPT.toNanos() / 1_000;
+        store.replace(row, store.head(row), new EntityHead(untilMicros, 1, List.of(), result));
+    }
+
     private EntityResult execute(Call call, EntityName name, long micros) {
         EntityHead head = store.head(name);
         // on the leader, the timer is an effect of its own

@@ -248,6 +248,11 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     }
 
     @Override
+    public SlotBytes fetchingResult(String scope, String idempotencyKey) {
+        return FetchedRows.fetching(EntityName.ofTransaction(scope, idempotencyKey));
+    }
+
+    @Override
     public EntityHost.Copy copy(SlotAccess access, UserCode code) {
         return new EntityCopy(node.reportingTo(() -> code), node.timers(), access);
     }

@@ -2,7 +2,6 @@ package dev.quorate.kv.route;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.LinkOutages;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.DatabaseSizes;
@@ -39,6 +38,7 @@ import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
 import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.MarkedCause;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
@@ -542,13 +542,13 @@ public final class ShardRoute {
     private boolean isServed(int slot, Outcome.Rejected timeout) {
         ClusterView view = cluster.view();
         return LiveLeaders.has(view, view.groupOf(KeySlot.vshardOfSlot(slot)))
-                && LinkOutages.quorumIn(timeout.sentence()).isEmpty();
+                && !MarkedCause.NO_QUORUM.isIn(timeout.sentence());
     }
 
     private Reply timedOut(Outcome.Rejected timeout) {
         return tryAgain(
                 leaders.areComplete(cluster.view())
-                                && LinkOutages.quorumIn(timeout.sentence()).isEmpty()
+                                && !MarkedCause.NO_QUORUM.isIn(timeout.sentence())
                         ? Reply.Unserved.Cause.BUSY
                         : Reply.Unserved.Cause.UNAVAILABLE,
                 timeout.sentence());
@@ -556,7 +556,7 @@ public final class ShardRoute {
 
     /// The reply of Redis, followed by the missing voters if the group has lost its quorum.
     private static Reply down(Outcome.Rejected rejected) {
-        String quorum = LinkOutages.quorumIn(rejected.sentence());
+        String quorum = MarkedCause.NO_QUORUM.clauseIn(rejected.sentence());
         return quorum.isEmpty()
                 ? DOWN
                 : new Reply.Unserved(Reply.Unserved.Cause.UNAVAILABLE, NOT_SERVED + ": " + quorum);

@@ -1,13 +1,17 @@
 package dev.quorate.kv.remote;
 
+import dev.quorate.coordination.ClaimReply;
 import dev.quorate.node.remote.RemoteCaller;
 import dev.quorate.node.remote.RemoteCoordination;
 import dev.quorate.node.remote.RemoteError;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -103,5 +107,33 @@ final class RecordedCoordination implements RemoteCoordination {
     @Override
     public CompletableFuture<Long> next(RemoteCaller caller, String sequence, long count) {
         return record(1L, "next", sequence, count);
+    }
+
+    @Override
+    public CompletableFuture<Void> drop(RemoteCaller caller, String sequence) {
+        return record(null, "drop", sequence);
+    }
+
+    @Override
+    public CompletableFuture<Optional<ClaimState>> tryLock(
+            RemoteCaller caller, long session, long number, String name) {
+        return record(Optional.empty(), "try", session, number, name);
+    }
+
+    @Override
+    public CompletableFuture<ClaimReply.Setting> setting(RemoteCaller caller, String name) {
+        return record(new ClaimReply.Setting("", 0), "setting", name);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> putSetting(
+            RemoteCaller caller, String name, String value, long version, String writer) {
+        return record(true, "put", name, value, version, writer);
+    }
+
+    @Override
+    public CompletableFuture<ClaimReply.Settings> settings(
+            RemoteCaller caller, Predicate<String> isWanted, long knownVersion, Duration wait) {
+        return record(new ClaimReply.Settings(1, new TreeMap<>()), "settings", knownVersion);
     }
 }

@@ -13,13 +13,13 @@ import dev.quorate.node.transaction.RunDiscarded;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.node.transaction.TransactionJob;
 import dev.quorate.node.transaction.Workspace;
+import dev.quorate.session.SessionKey;
 import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
-import dev.quorate.types.RequestId;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
@@ -200,12 +200,12 @@ public final class FakeRun implements SlotAccess {
     }
 
     @Override
-    public Bytes keptResult(RequestId id, int slot) {
+    public Bytes keptResult(SessionKey id, int slot) {
         throw new AssertionError("Redis requests have no ids");
     }
 
     @Override
-    public void keepResult(RequestId id, int slot, Bytes result) {
+    public void keepResult(SessionKey id, int slot, Bytes result) {
         throw new AssertionError("Redis requests have no ids");
     }
 }

@@ -19,7 +19,7 @@ public final class ListenerOptions {
 
     private final List<Listener> listeners;
     private String announced = "";
-    private int connectionsMax = 1_000;
+    private int connectionsMax = 10_000;
     private int requestBytesMax = Limits.REQUEST_BYTES_MAX;
     private int valueBytesMax = Limits.VALUE_BYTES_MAX;
     private int inFlightMax = 256;

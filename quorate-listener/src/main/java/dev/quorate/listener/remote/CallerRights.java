@@ -52,6 +52,18 @@ public final class CallerRights implements RemoteCaller {
         return false;
     }
 
+    /// The number of the client's connection.
+    long connection() {
+        return session.id();
+    }
+
+    /// Whether the user may read a name such as `setting/log.level`, by the rules in force now.
+    boolean mayRead(String name) {
+        AccessRules rules = users.find(user);
+        return rules != null
+                && rules.mayFollow(spec, request, /* isOfStore= */ false, Bytes.utf8(name));
+    }
+
     /// Whether the user may get any Redis key from the feed.
     boolean mayFollowKeys() {
         AccessRules rules = users.find(user);

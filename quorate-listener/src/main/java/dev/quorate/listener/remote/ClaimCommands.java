@@ -1,6 +1,7 @@
 package dev.quorate.listener.remote;
 
 import dev.quorate.listener.remote.RemoteCommand.Effect;
+import dev.quorate.listener.request.AccessRules;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.node.remote.RemoteCoordination;
 import dev.quorate.node.remote.RemoteCoordination.ClaimKind;
@@ -8,9 +9,10 @@ import dev.quorate.node.remote.RemoteError;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Parses one command for sessions, claims, timed locks or sequences.
+/// Parses one command for sessions, claims, timed locks, sequences or settings.
 final class ClaimCommands {
     private static final Duration LIFETIME = Duration.ofSeconds(15);
     private static final long LIFETIME_MILLIS_MIN = 5_000;
@@ -125,6 +127,51 @@ final class ClaimCommands {
         String sequence = arguments.text("the sequence");
         long count = arguments.hasMore() ? arguments.number("the count", 1) : 1;
         return writing(node -> node.next(caller, sequence, count), Reply.Int::new);
+    }
+
+    RemoteCommand drop() {
+        String sequence = arguments.text("the sequence");
+        return writing(node -> node.drop(caller, sequence), _ -> Reply.OK);
+    }
+
+    RemoteCommand tryLock() {
+        long session = sessionNumber();
+        long number = claimNumber();
+        String name = arguments.text("the name");
+        return writing(
+                node -> node.tryLock(caller, session, number, name),
+                state -> state.map(RemoteReplies::claim).orElse(Reply.NIL));
+    }
+
+    RemoteCommand getSetting() {
+        String name = arguments.text("the name");
+        return command(
+                Effect.READ,
+                false,
+                node -> node.setting(caller, name),
+                one -> Reply.list(new Reply.Int(one.version()), Reply.text(one.value())));
+    }
+
+    RemoteCommand putSetting() {
+        String name = arguments.text("the name");
+        String next = arguments.content("the value").toUtf8();
+        long version = arguments.number("the version", 0);
+        String writer = arguments.text("the writer");
+        return writing(
+                node -> node.putSetting(caller, name, next, version, writer), RemoteReplies::flag);
+    }
+
+    RemoteCommand settings() {
+        String prefix = arguments.text("the prefix");
+        wait = RemoteArguments.TIMEOUT;
+        options("AFTER", "TIMEOUT");
+        Predicate<String> isWanted =
+                name -> name.startsWith(prefix) && caller.mayRead(AccessRules.SETTING + name);
+        return command(
+                Effect.READ,
+                knownVersion != 0,
+                node -> node.settings(caller, isWanted, knownVersion, wait),
+                RemoteReplies::settings);
     }
 
     private long sessionNumber() {

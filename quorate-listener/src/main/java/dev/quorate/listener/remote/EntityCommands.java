@@ -7,6 +7,7 @@ import dev.quorate.node.remote.RemoteData;
 import dev.quorate.node.remote.RemoteError;
 import dev.quorate.node.remote.RemoteMessage;
 import dev.quorate.node.remote.WriteId;
+import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,10 +35,7 @@ final class EntityCommands {
 
     RemoteCommand write() {
         RemoteMessage message = message(/* isWrite= */ true);
-        options("ID", "ONCE", "TIMEOUT");
-        if (id != null && idempotencyKey != null) {
-            throw RemoteError.malformed("a write has ID or ONCE, not both");
-        }
+        writeOptions();
         return writing(() -> data.write(message, id(), idempotencyKey, limit), Reply.Bulk::new);
     }
 
@@ -69,15 +67,51 @@ final class EntityCommands {
                             "the kind of message " + (messages.size() + 1), "WRITE", "READ");
             messages.add(message(kind.equals("WRITE")));
         }
-        options("ID", "TIMEOUT");
-        return writing(() -> data.batch(messages, id(), limit), RemoteReplies::bulks);
+        writeOptions();
+        return writing(
+                () -> data.batch(messages, id(), idempotencyKey, limit), RemoteReplies::bulks);
     }
 
     RemoteCommand call() {
         String name = arguments.text("the message's name");
         Bytes json = arguments.content("the JSON");
-        options("ID", "TIMEOUT");
-        return writing(() -> data.call(name, json, id(), limit), Reply.Bulk::new);
+        writeOptions();
+        return writing(() -> data.call(name, json, id(), idempotencyKey, limit), Reply.Bulk::new);
+    }
+
+    RemoteCommand acknowledge() {
+        WriteId last =
+                WriteId.of(
+                        caller.user(),
+                        arguments.bytes("the series"),
+                        seriesNumber(),
+                        /* expiresAtMicros= */ 0,
+                        caller.connection());
+        arguments.end();
+        return writing(() -> data.acknowledge(last), _ -> Reply.OK);
+    }
+
+    private long seriesNumber() {
+        return arguments.number("the number", 1, SessionKey.NUMBER_MAX);
+    }
+
+    private void writeOptions() {
+        options("ID", "SERIES", "ONCE", "TIMEOUT");
+        if (id != null && id.number() == 0 && idempotencyKey != null) {
+            throw RemoteError.malformed("a write has ID or ONCE, not both");
+        }
+    }
+
+    private WriteId readId(boolean isInSeries) {
+        if (id != null) {
+            throw RemoteError.malformed("a write has ID or SERIES, not both");
+        }
+        return WriteId.of(
+                caller.user(),
+                arguments.bytes(isInSeries ? "the series" : "the id"),
+                isInSeries ? seriesNumber() : 0,
+                arguments.number("the expiry", 0),
+                caller.connection());
     }
 
     RemoteCommand changes() {
@@ -106,12 +140,8 @@ final class EntityCommands {
     private void options(String... allowed) {
         while (arguments.hasMore()) {
             switch (arguments.option(allowed)) {
-                case "ID" ->
-                        id =
-                                WriteId.of(
-                                        caller.user(),
-                                        arguments.bytes("the id"),
-                                        arguments.number("the expiry", 0));
+                case "ID" -> id = readId(/* isInSeries= */ false);
+                case "SERIES" -> id = readId(/* isInSeries= */ true);
                 case "ONCE" -> idempotencyKey = arguments.text("the idempotency key");
                 case "TIMEOUT" -> limit = arguments.timeout(1);
                 default -> wantsPosition = true;
@@ -122,7 +152,7 @@ final class EntityCommands {
     /// Every write has an id, because it is sent again if its reply finds no memory.
     private WriteId id() {
         if (id == null) {
-            id = data.newId(limit);
+            id = data.newId(limit, caller.connection());
         }
         return id;
     }

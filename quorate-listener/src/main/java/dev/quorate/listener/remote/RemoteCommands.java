@@ -43,6 +43,8 @@ public final class RemoteCommands {
                             .runs(entities(EntityCommands::batch)),
                     define("q.call", -3, "Runs a registered transaction or query.")
                             .runs(entities(EntityCommands::call)),
+                    define("q.ack", 3, "Frees the results of a series of writes.")
+                            .runs(entities(EntityCommands::acknowledge)),
                     define(
                                     "q.changes",
                                     -4,
@@ -60,6 +62,8 @@ public final class RemoteCommands {
                             .subcommands("close open renew")
                             .runs(claims(ClaimCommands::session)),
                     CLAIM,
+                    define("q.try", 4, "Takes a lock if it is free.")
+                            .runs(claims(ClaimCommands::tryLock)),
                     define("q.await", -3, "Waits until a claim is first.", CommandFlag.BLOCKING)
                             .runs(claims(ClaimCommands::await)),
                     define("q.release", 3, "Releases a claim.")
@@ -71,6 +75,13 @@ public final class RemoteCommands {
                             .runs(claims(ClaimCommands::keep)),
                     define("q.next", -2, "Returns numbers of a sequence.")
                             .runs(claims(ClaimCommands::next)),
+                    define("q.drop", 2, "Removes a sequence.").runs(claims(ClaimCommands::drop)),
+                    define("q.getsetting", 2, "Returns a setting, and its version.")
+                            .runs(claims(ClaimCommands::getSetting)),
+                    define("q.putsetting", 5, "Changes a setting that has a version.")
+                            .runs(claims(ClaimCommands::putSetting)),
+                    define("q.settings", -2, "Returns the settings with a prefix.")
+                            .runs(claims(ClaimCommands::settings)),
                     define(
                                     "q.tag",
                                     -2,
@@ -150,7 +161,8 @@ public final class RemoteCommands {
 
     private Plan info(CallerRights caller, RemoteArguments arguments) {
         return new Plan.Answer(
-                RemoteReplies.info(topology.get(), role, calls().logMicros().getAsLong()));
+                RemoteReplies.info(
+                        topology.get(), role, calls().logMicros().getAsLong(), cluster.version()));
     }
 
     /// A valid `Q.TAG` is a [TaggedRequest], and does not get here.

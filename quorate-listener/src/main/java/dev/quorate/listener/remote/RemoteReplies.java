@@ -1,5 +1,6 @@
 package dev.quorate.listener.remote;
 
+import dev.quorate.coordination.ClaimReply;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.listener.topology.Topology;
@@ -9,6 +10,7 @@ import dev.quorate.node.remote.RemoteData;
 import dev.quorate.node.remote.RemoteError;
 import dev.quorate.node.remote.RemoteEvent;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Encodes the results and errors of commands `Q.*`.
 public final class RemoteReplies {
-    /// The version of the commands, in the reply to `Q.INFO`.
-    private static final int PROTOCOL_VERSION = 1;
 
     private RemoteReplies() {}
 
@@ -56,7 +56,7 @@ public final class RemoteReplies {
         return reply;
     }
 
-    static Reply info(Topology topology, ListenerRole role, long logMicros) {
+    static Reply info(Topology topology, ListenerRole role, long logMicros, int clusterVersion) {
         List<Reply> slots = new ArrayList<>();
         if (role != ListenerRole.PLAIN) {
             for (Topology.Range range : topology.ranges()) {
@@ -71,7 +71,7 @@ public final class RemoteReplies {
             }
         }
         return Reply.list(
-                new Reply.Int(PROTOCOL_VERSION),
+                new Reply.Int(ClusterFeature.CLIENT_PROTOCOL_2.isIn(clusterVersion) ? 2 : 1),
                 Reply.text(topology.view().cluster().toString()),
                 new Reply.Int(logMicros),
                 new Reply.Sequence(slots));
@@ -130,6 +130,14 @@ public final class RemoteReplies {
                             Reply.text(one.value())));
         }
         return Reply.list(new Reply.Int(members.version()), new Reply.Sequence(claims));
+    }
+
+    static Reply settings(ClaimReply.Settings settings) {
+        List<Reply> pairs = new ArrayList<>();
+        settings.values()
+                .forEach((name, value) ->
+                        pairs.add(Reply.list(Reply.text(name), Reply.text(value))));
+        return Reply.list(new Reply.Int(settings.version()), new Reply.Sequence(pairs));
     }
 
     static Reply token(OptionalLong token) {

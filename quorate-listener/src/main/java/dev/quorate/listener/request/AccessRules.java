@@ -343,6 +343,10 @@ public record AccessRules(
                         one.mayRead(spec, request, name) && (!isOfStore || one.hasReadCategory()));
     }
 
+    /// What precedes the name of a setting in a key pattern. It has no colon, so no entity's name
+    /// begins like it.
+    public static final String SETTING = "setting/";
+
     /// The refusal of a name such as `lock:report`.
     ///
     /// @param access `read` or `write`

@@ -26,11 +26,18 @@ record GuardedName(Bytes name, boolean isWritten) {
             case "q.claim" -> List.of(written(LOCK, request.get(4)));
             case "q.hold", "q.keep" -> List.of(written(LOCK, request.get(1)));
             case "q.members" -> List.of(read(LOCK, request.get(2)));
-            case "q.next" -> List.of(written(SEQUENCE, request.get(1)));
-            case "q.feed" -> List.of(); // it leaves out the keys that the user may not read
-            case "q.info", "q.session", "q.await", "q.release", "q.tag" -> List.of();
+            case "q.try" -> List.of(written(LOCK, request.get(3)));
+            case "q.getsetting" -> List.of(ofSetting(request.get(1), /* isWritten= */ false));
+            case "q.putsetting" -> List.of(ofSetting(request.get(1), /* isWritten= */ true));
+            case "q.next", "q.drop" -> List.of(written(SEQUENCE, request.get(1)));
+            case "q.feed", "q.settings" -> List.of(); // they omit what the user may not read
+            case "q.info", "q.session", "q.await", "q.release", "q.ack", "q.tag" -> List.of();
             default -> throw new IllegalStateException("no rights are defined for " + spec.name());
         };
+    }
+
+    private static GuardedName ofSetting(Bytes name, boolean isWritten) {
+        return new GuardedName(Bytes.utf8(AccessRules.SETTING + name.toUtf8()), isWritten);
     }
 
     private static List<GuardedName> ofBatch(List<Bytes> request) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// The factory of a node that hosts entities, as the node's clients need it. It is implemented in
 /// `quorate-entities`, so that other nodes need no storage engine. Thread-safe.
@@ -39,6 +40,14 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
         /// @param written receives the version of the type that each changed entity needs
         /// @throws dev.quorate.api.UnknownCommand if this program is too old for the entity
         EntityResult execute(EntityRequest.Call call, IntConsumer written);
+
+        /// The result that a transaction has kept under an idempotency key; null for none.
+        @Nullable Bytes keptResult(String scope, String idempotencyKey);
+
+        /// Keeps such a result with the commit, for a day.
+        ///
+        /// @throws RejectedException if the disk has no room for it
+        void keepResult(String scope, String idempotencyKey, Bytes result);
     }
 
     /// The hosted types by name.
@@ -70,6 +79,11 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
 
     /// The query with which a transaction first reads an entity.
     SlotBytes fetching(String type, String key);
+
+    /// The same for [Copy#keptResult].
+    default SlotBytes fetchingResult(String scope, String idempotencyKey) {
+        throw new UnsupportedOperationException("this host keeps no results of transactions");
+    }
 
     /// Creates the copy for a run.
     ///

@@ -5,6 +5,7 @@ import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.node.transaction.Workspace;
 import dev.quorate.service.Service;
 import dev.quorate.service.WorkingKey;
+import dev.quorate.session.SessionKey;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
@@ -47,6 +48,26 @@ final class KeyWorkspace implements Workspace {
             entities = host.copy(access, code);
         }
         return entities;
+    }
+
+    /// The result of an earlier transaction; null for none.
+    @Nullable Bytes keptResult(KeptResult place, UserCode code) {
+        return switch (place) {
+            case KeptResult.InMemory(SessionKey key, int slot) -> access.keptResult(key, slot);
+            case KeptResult.InRow row ->
+                    entitiesOf(row.host(), code).keptResult(row.scope(), row.idempotencyKey());
+        };
+    }
+
+    /// Keeps a result with the commit.
+    void keepResult(KeptResult place, Bytes result, UserCode code) {
+        switch (place) {
+            case KeptResult.InMemory(SessionKey key, int slot) ->
+                    access.keepResult(key, slot, result);
+            case KeptResult.InRow row ->
+                    entitiesOf(row.host(), code)
+                            .keepResult(row.scope(), row.idempotencyKey(), result);
+        }
     }
 
     /// Locks and copies a key on first use.

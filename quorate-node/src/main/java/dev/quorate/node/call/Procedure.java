@@ -13,8 +13,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One of the [dev.quorate.node.Procedures], without its generic types.
+///
+/// @param stored encodes its messages
 public record Procedure(
         ClientJson<@Nullable Object> messages,
+        StoredType stored,
         StoredType replies,
         EntityFormats formats,
         Body body) {
@@ -37,10 +40,11 @@ public record Procedure(
         String name = "procedure " + message.getSimpleName();
         int bytesMax =
                 body instanceof Asks ? EntityLimits.READ_REPLY_BYTES : EntityLimits.VALUE_BYTES;
+        StoredType stored = formats.strict(message, "the message of " + name);
         return new Procedure(
                 Objects.<ClientJson<@Nullable Object>>requireNonNull(
-                        ClientJson.<@Nullable Object>of(
-                                formats.strict(message, "the message of " + name).codec())),
+                        ClientJson.<@Nullable Object>of(stored.codec())),
+                stored,
                 formats.reply(message, "the reply of " + name, bytesMax),
                 formats,
                 body);

@@ -27,6 +27,7 @@ public record RemoteParts(
         Cluster cluster,
         ClientNode node,
         Attempts attempts,
+        ResultLimits results,
         @Nullable BudgetGate budget,
         MetadataPort zero,
         Executor executor,
@@ -43,6 +44,6 @@ public record RemoteParts(
     /// The node's sequences.
     public interface Numbers {
         /// Begins a call of the node's [dev.quorate.coordination.Coordinator], without blocking.
-        CompletableFuture<CallResult> take(CoordinationCall.Take take, Duration limit);
+        CompletableFuture<CallResult> call(CoordinationCall call, Duration limit);
     }
 }

@@ -8,12 +8,14 @@ import dev.quorate.service.Codec;
 import dev.quorate.service.DataVersion;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceRequest;
+import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Unicode;
 import dev.quorate.types.VShardId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -31,6 +33,12 @@ public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable
     /// The vShard of a key.
     public static VShardId vshardOf(String key) {
         return KeySlot.vshardOf(Unicode.require(key, "a key").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// The identity of all writes to a key with an idempotency key, from nodes and from clients.
+    public SessionKey keyOf(String key, String idempotencyKey, long nowMicros) {
+        return SessionKey.ofIdempotencyKey(
+                vshardOf(key), List.of(service.name(), key), idempotencyKey, nowMicros);
     }
 
     /// Sends a command.

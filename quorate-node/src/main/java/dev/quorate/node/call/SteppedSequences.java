@@ -43,11 +43,11 @@ public final class SteppedSequences implements RemoteParts.Numbers {
     }
 
     @Override
-    public CompletableFuture<CallResult> take(CoordinationCall.Take take, Duration limit) {
+    public CompletableFuture<CallResult> call(CoordinationCall call, Duration limit) {
         CompletableFuture<CallResult> result = new CompletableFuture<>();
         driver.post(coordinator -> {
             results.put(++lastId, result);
-            coordinator.start(lastId, take, limit);
+            coordinator.start(lastId, call, limit);
         });
         return result;
     }

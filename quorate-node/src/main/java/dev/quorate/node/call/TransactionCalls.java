@@ -2,6 +2,7 @@ package dev.quorate.node.call;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.UnloadableState;
+import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityFormats;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.wire.EntityResult;
@@ -17,8 +18,11 @@ import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceHost;
 import dev.quorate.service.Services;
 import dev.quorate.service.WorkingKey;
+import dev.quorate.session.SessionKey;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.SlotSet;
@@ -107,7 +111,16 @@ public final class TransactionCalls {
         AtomicBoolean isFirst = new AtomicBoolean();
         Bytes kept;
         try {
-            kept = attemptOnce(id, keys, codec, body, deadline, isFirst);
+            int slot = firstSlotOf(keys);
+            KeptResult place =
+                    new KeptResult.InMemory(SessionKey.of(id, KeySlot.vshardOfSlot(slot)), slot);
+            kept =
+                    attemptOnce(
+                            place,
+                            /* digest= */ null,
+                            keys,
+                            new Once<R>(codec, body, isFirst),
+                            deadline);
         } catch (RejectedException rejected) {
             if (isFirst.get() && rejected.outcome().code() == Outcome.Code.INVALID) {
                 throw rejected;
@@ -116,6 +129,30 @@ public final class TransactionCalls {
                     rejected.outcome().sentence()
                             + "; an earlier call with this id may have committed");
         }
+        return valueOf(kept, codec);
+    }
+
+    /// See [dev.quorate.node.TransactionClient#transactOnce(String, List, Class, Function)].
+    public <R extends @Nullable Object> R runOnce(
+            String idempotencyKey,
+            List<byte[]> keys,
+            Codec<R> codec,
+            Function<Transaction, R> body,
+            Duration deadline) {
+        KeptResult place = KeptResult.of(node, "transaction", idempotencyKey);
+        return valueOf(attemptOnce(place, /* digest= */ null, keys, codec, body, deadline), codec);
+    }
+
+    /// The slot whose group coordinates a transaction.
+    public static int firstSlotOf(List<byte[]> keys) {
+        if (keys.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "a transaction needs at least one key: declare those that it uses");
+        }
+        return KeySlot.of(keys.getFirst());
+    }
+
+    private <R extends @Nullable Object> R valueOf(Bytes kept, Codec<R> codec) {
         if (kept.at(0) >= EntityResult.FIRST_TAG
                 && EntityResult.decode(kept) instanceof EntityResult.Refused refused) {
             throw refused.toRefusal(formatsOf(refused.type()));
@@ -125,39 +162,61 @@ public final class TransactionCalls {
 
     /// Like [#runOnce], but a rejection concerns only this call.
     ///
+    /// @param digest of the caller's message, which a repetition must have too; null for none
     /// @return the kept result: an [EntityResult.Refused] or a [ServiceAnswer]
+    /// @throws EntityException if the result belongs to another message
     public <R extends @Nullable Object> Bytes attemptOnce(
-            RequestId id,
+            KeptResult place,
+            @Nullable Long digest,
             List<byte[]> keys,
             Codec<R> codec,
             Function<Transaction, R> body,
             Duration deadline) {
-        return attemptOnce(id, keys, codec, body, deadline, new AtomicBoolean());
+        return attemptOnce(
+                place, digest, keys, new Once<R>(codec, body, new AtomicBoolean()), deadline);
     }
 
     /// @param isFirst is set if no result was kept
+    private record Once<R extends @Nullable Object>(
+            Codec<R> codec, Function<Transaction, R> body, AtomicBoolean isFirst) {}
+
     private <R extends @Nullable Object> Bytes attemptOnce(
-            RequestId id,
+            KeptResult place,
+            @Nullable Long digest,
             List<byte[]> keys,
-            Codec<R> codec,
-            Function<Transaction, R> body,
-            Duration deadline,
-            AtomicBoolean isFirst) {
-        Set<String> used = usedByBody.get(body.getClass());
-        Declared declared = declare(keys, used);
-        int slot = declared.firstSlot();
-        declared.reads().add(TransactionJob.keptResultQuery(id, slot));
-        Function<KeyWorkspace, Bytes> once =
+            Once<R> once,
+            Duration deadline) {
+        Set<String> used = usedByBody.get(once.body().getClass());
+        Declared own = declare(keys, used);
+        own.reads().add(place.query());
+        Declared declared =
+                new Declared(
+                        own.firstSlot(), own.slots().union(SlotSet.of(place.slot())), own.reads());
+        Function<KeyWorkspace, Bytes> body =
                 workspace -> {
-                    Bytes kept = workspace.access().keptResult(id, slot);
-                    isFirst.set(kept == null);
+                    Bytes kept = workspace.keptResult(place, node.code());
+                    once.isFirst().set(kept == null);
                     if (kept == null) {
-                        kept = resultOf(workspace, used, codec, body);
-                        workspace.access().keepResult(id, slot, kept);
+                        Bytes result = resultOf(workspace, used, once.codec(), once.body());
+                        kept =
+                                digest == null
+                                        ? result
+                                        : new BytesWriter().i64(digest).bytes(result).finish();
+                        workspace.keepResult(place, kept, node.code());
                     }
                     return kept;
                 };
-        return await(new Call<>(declared, once, deadline).start(), deadline);
+        Bytes kept = await(new Call<>(declared, body, deadline).start(), deadline);
+        return digest == null ? kept : resultWith(digest, new BytesReader(kept));
+    }
+
+    private static Bytes resultWith(long digest, BytesReader kept) {
+        if (kept.i64() != digest) {
+            throw new EntityException(
+                    EntityException.Kind.KEY_REUSED,
+                    "the idempotency key was used for another message: use a new key");
+        }
+        return kept.bytes();
     }
 
     private EntityFormats formatsOf(String name) {
@@ -201,10 +260,7 @@ public final class TransactionCalls {
 
     private Declared declare(List<byte[]> keys, Set<String> used) {
         BodyScope.requireOutside();
-        if (keys.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "a transaction needs at least one key: declare those that it uses");
-        }
+        int firstSlot = firstSlotOf(keys);
         Collection<String> services = used.isEmpty() ? hosted : used;
         int[] slots = new int[keys.size()];
         List<SlotBytes> reads = new ArrayList<>();
@@ -218,7 +274,7 @@ public final class TransactionCalls {
                                 : new SlotBytes(slots[i], WorkingKey.fetching(service, key)));
             }
         }
-        return new Declared(slots[0], SlotSet.of(slots), reads);
+        return new Declared(firstSlot, SlotSet.of(slots), reads);
     }
 
     /// One call, which is usually one job.

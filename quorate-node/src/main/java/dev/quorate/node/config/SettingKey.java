@@ -292,7 +292,7 @@ public enum SettingKey {
     REDIS_MAX_CLIENTS(
             "redis.max-clients",
             SettingType.COUNT,
-            "1000",
+            "10000",
             "maximum number of connected Redis clients; each needs a file descriptor"),
     REDIS_SLOWLOG_THRESHOLD(
             "redis.slowlog-threshold",

@@ -7,11 +7,12 @@ import java.util.concurrent.CompletableFuture;
 /// A client that stands for election, until it is closed or lost.
 public final class Candidate implements Candidacy, AutoCloseable {
 
+    private final HeldClaim claim;
     private final CallHandle place;
 
-    Candidate(CallHandle place) {
-
-        this.place = place;
+    Candidate(HeldClaim claim) {
+        this.claim = claim;
+        place = claim.place;
     }
 
     /// Waits until this candidate leads.
@@ -19,13 +20,13 @@ public final class Candidate implements Candidacy, AutoCloseable {
     /// @return false if the limit has passed, or it cannot be elected any more ([#lost])
     @Override
     public boolean awaitElected(Duration limit) throws InterruptedException {
-        return place.awaitFirst(limit);
+        return !claim.isLost() && place.awaitFirst(limit) && !claim.isLost();
     }
 
     /// Whether this candidate certainly leads now.
     @Override
     public boolean isLeader() {
-        return place.isFirst();
+        return claim.isFirst();
     }
 
     /// The fencing token: every later leader has a higher one ([ClusterLock#token]).
@@ -43,6 +44,6 @@ public final class Candidate implements Candidacy, AutoCloseable {
     /// Resigns.
     @Override
     public void close() {
-        place.release();
+        claim.close();
     }
 }

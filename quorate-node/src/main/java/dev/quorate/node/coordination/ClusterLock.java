@@ -5,12 +5,12 @@ import java.util.concurrent.CompletableFuture;
 
 /// A lock that this client holds until it is closed, or lost.
 public final class ClusterLock implements FencedLock, AutoCloseable {
-    private final String name;
+    private final HeldClaim claim;
     private final CallHandle place;
 
-    ClusterLock(String name, CallHandle place) {
-        this.name = name;
-        this.place = place;
+    ClusterLock(HeldClaim claim) {
+        this.claim = claim;
+        place = claim.place;
     }
 
     /// The fencing token: every later holder gets a higher one. A resource that refuses requests
@@ -25,7 +25,7 @@ public final class ClusterLock implements FencedLock, AutoCloseable {
     /// seconds.
     @Override
     public boolean isHeld() {
-        return place.isHeld();
+        return !claim.isLost() && place.isHeld();
     }
 
     /// Completes when the lock was lost or released.
@@ -37,11 +37,11 @@ public final class ClusterLock implements FencedLock, AutoCloseable {
     /// Releases the lock.
     @Override
     public void close() {
-        place.release();
+        claim.close();
     }
 
     @Override
     public String toString() {
-        return "lock " + name;
+        return claim.toString();
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.node.coordination;
 
 import dev.quorate.coordination.CoordinationCall;
+import dev.quorate.lock.Holders;
 import dev.quorate.lock.Locks;
 import dev.quorate.lock.TimedLock;
 import dev.quorate.metadata.NodeBoot;
@@ -31,15 +32,17 @@ public final class Coordination implements Locks, AutoCloseable {
     private final MetadataClient metadata;
 
     private final Observed.Changes changes;
+    private final Holders holders;
 
     /// Used by [dev.quorate.node.Quorate].
     ///
     /// @param self this start of this node
     public Coordination(GroupZero zero, NodeBoot self, Observed.Changes changes) {
-        this(new MetadataClient(zero, self), changes);
+        this(new MetadataClient(zero, self), changes, new Holders());
     }
 
-    private Coordination(MetadataClient metadata, Observed.Changes changes) {
+    private Coordination(MetadataClient metadata, Observed.Changes changes, Holders holders) {
+        this.holders = holders;
         this.metadata = metadata;
         this.changes = changes;
     }
@@ -47,7 +50,7 @@ public final class Coordination implements Locks, AutoCloseable {
     /// The same coordination, with another limit than 25 seconds for calls that have no parameter
     /// for it.
     public Coordination within(Duration limit) {
-        return new Coordination(metadata.within(limit), changes);
+        return new Coordination(metadata.within(limit), changes, holders);
     }
 
     /// Waits for a lock, however long that takes. Waiting clients get it in the order of their
@@ -72,7 +75,9 @@ public final class Coordination implements Locks, AutoCloseable {
     private Optional<ClusterLock> acquire(String name, Duration replyLimit, Duration limit)
             throws InterruptedException {
         CallHandle place = metadata.begin(new CoordinationCall.Lock(name, replyLimit), limit);
-        return place.succeeds() ? Optional.of(new ClusterLock(name, place)) : Optional.empty();
+        return place.succeeds()
+                ? Optional.of(new ClusterLock(HeldClaim.of(place, holders, "lock " + name)))
+                : Optional.empty();
     }
 
     /// Takes a lock for a fixed time of up to 366 days, without waiting. It outlasts this node.
@@ -86,7 +91,7 @@ public final class Coordination implements Locks, AutoCloseable {
 
     @Override
     public boolean isOpen() {
-        return metadata.isOpen(CoordinationCall.Scope.SESSION);
+        return !holders.isStopping() && metadata.isOpen(CoordinationCall.Scope.SESSION);
     }
 
     private Stream<QueuedClaim> queue(String kind, String name) {
@@ -99,7 +104,11 @@ public final class Coordination implements Locks, AutoCloseable {
     /// @param value for those who look for the leader, such as its address
     @Override
     public Candidate campaign(String election, String value) {
-        return new Candidate(enlist(QueuedClaim.ELECTION, election, value));
+        return new Candidate(
+                HeldClaim.of(
+                        enlist(QueuedClaim.ELECTION, election, value),
+                        holders,
+                        "election " + election));
     }
 
     /// The leader of an election, as far as this node has seen.
@@ -138,10 +147,13 @@ public final class Coordination implements Locks, AutoCloseable {
                         kind, name, Bytes.utf8(Unicode.require(content, "the value"))));
     }
 
-    /// Releases everything that this node holds, and ends waiting calls. Called when the node
-    /// stops.
+    /// Reports this node's locks and candidacies as lost, and waits up to 10 seconds until other
+    /// threads have closed them. Then it releases everything, and ends waiting calls; if a holder
+    /// has not stopped, all of that expires instead. Called when the node stops.
     @Override
     public void close() {
-        metadata.close(CoordinationCall.Scope.SESSION);
+        if (holders.stop(Holders.GRACE)) {
+            metadata.close(CoordinationCall.Scope.SESSION);
+        }
     }
 }

@@ -15,8 +15,18 @@ final class HoldingEvent {
 
     private final CompletableFuture<Void> happened = new CompletableFuture<>();
     private final EventFutures<Void> futures = new EventFutures<>(happened);
+    private volatile boolean isWatched;
+
+    boolean isWatched() {
+        return isWatched;
+    }
+
+    boolean hasHappened() {
+        return happened.isDone();
+    }
 
     CompletableFuture<Void> future() {
+        isWatched = true;
         return futures.next();
     }
 

@@ -113,6 +113,11 @@ final class MetadataClient {
         return call(new CoordinationCall.Commit(entry)).value();
     }
 
+    /// Begins like [#commit], but continues without its caller.
+    CallHandle commitInBackground(MetadataEntry entry) {
+        return loop.start(new CoordinationCall.Commit(entry), limit());
+    }
+
     /// Runs a call within this client's limit, and throws like [#commit] unless it succeeds.
     CallHandle call(CoordinationCall call) {
         CallHandle handle = loop.start(call, limit());

@@ -3,8 +3,11 @@ package dev.quorate.node.coordination;
 import dev.quorate.coordination.ClaimRequest;
 import dev.quorate.lock.TimedLock;
 import dev.quorate.metadata.ClaimRefusal;
+import dev.quorate.metadata.ClientChange;
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.TimedHold;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.UnknownException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -24,16 +27,35 @@ final class NodeTimedLock implements TimedLock {
     /// Takes a lock; empty if it is held.
     static Optional<TimedLock> take(MetadataClient metadata, String name, Duration time) {
         String holder = UUID.randomUUID().toString();
-        return commit(metadata, new ClaimRequest.Hold(name, holder, 0, time))
-                ? Optional.ofNullable(metadata.view().registry().clients().hold(name, holder))
-                        .map(hold -> new NodeTimedLock(metadata, hold))
-                : Optional.empty();
+        try {
+            if (!commit(metadata, new ClaimRequest.Hold(name, holder, 0, time))) {
+                return Optional.empty();
+            }
+        } catch (UnknownException unknown) {
+            // nobody else could release it
+            var _ =
+                    metadata.commitInBackground(
+                            entryOf(
+                                    metadata,
+                                    new ClaimRequest.Hold(
+                                            name,
+                                            holder,
+                                            ClientChange.Hold.ABANDON,
+                                            Duration.ZERO)));
+            throw unknown;
+        }
+        return Optional.ofNullable(metadata.view().registry().clients().hold(name, holder))
+                .map(hold -> new NodeTimedLock(metadata, hold));
+    }
+
+    private static MetadataEntry entryOf(MetadataClient metadata, ClaimRequest.Hold request) {
+        return request.entry(
+                /* user= */ "", Math.max(metadata.nowMicros(), metadata.view().stampMicros()));
     }
 
     private static boolean commit(MetadataClient metadata, ClaimRequest.Hold request) {
-        long nowMicros = Math.max(metadata.nowMicros(), metadata.view().stampMicros());
         try {
-            long _ = metadata.commit(request.entry(/* user= */ "", nowMicros));
+            long _ = metadata.commit(entryOf(metadata, request));
             return true;
         } catch (RejectedException refused) {
             ClaimRefusal cause = ClaimRefusal.in(refused.outcome().sentence());
@@ -52,7 +74,22 @@ final class NodeTimedLock implements TimedLock {
     @Override
     public boolean keepFor(Duration time) {
         long number = lastNumber.incrementAndGet();
-        return commit(metadata, new ClaimRequest.Hold(hold.name(), hold.holder(), number, time));
+        ClaimRequest.Hold request = new ClaimRequest.Hold(hold.name(), hold.holder(), number, time);
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            return commit(metadata, request);
+        } catch (UnknownException | RejectedException failure) {
+            if (Thread.currentThread().isInterrupted()) {
+                var _ = metadata.commitInBackground(entryOf(metadata, request));
+                throw new UnknownException(
+                        "the thread was interrupted; the change of the lock continues");
+            }
+            throw failure;
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     @Override

@@ -1,9 +1,12 @@
 package dev.quorate.node.remote;
 
+import dev.quorate.coordination.ClaimReply;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /// The sessions, claims, timed locks and sequences of clients; see [RemoteCalls]. Each method is
 /// one command of `docs/reference/client-commands.md`. Thread-safe.
@@ -81,4 +84,24 @@ public interface RemoteCoordination {
 
     /// `Q.NEXT`; the result is the first of the numbers.
     CompletableFuture<Long> next(RemoteCaller caller, String sequence, long count);
+
+    /// `Q.DROP`.
+    CompletableFuture<Void> drop(RemoteCaller caller, String sequence);
+
+    /// `Q.TRY`; the result is empty if another holder has the lock.
+    CompletableFuture<Optional<ClaimState>> tryLock(
+            RemoteCaller caller, long session, long number, String name);
+
+    /// `Q.GETSETTING`.
+    CompletableFuture<ClaimReply.Setting> setting(RemoteCaller caller, String name);
+
+    /// `Q.PUTSETTING`; the result is false if the setting has another version.
+    CompletableFuture<Boolean> putSetting(
+            RemoteCaller caller, String name, String value, long version, String writer);
+
+    /// `Q.SETTINGS`.
+    ///
+    /// @param knownVersion the reply waits while this is the version; 0 for none
+    CompletableFuture<ClaimReply.Settings> settings(
+            RemoteCaller caller, Predicate<String> isWanted, long knownVersion, Duration wait);
 }

@@ -1,15 +1,19 @@
 package dev.quorate.node.remote;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.boundary.UserCode;
+import dev.quorate.core.NodeInput;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.Session;
+import dev.quorate.node.Shards;
 import dev.quorate.node.Watch;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityCall;
+import dev.quorate.node.call.Outcomes;
 import dev.quorate.node.call.PositionedRead;
 import dev.quorate.node.call.RemoteParts;
 import dev.quorate.node.call.ServiceRequests;
@@ -18,12 +22,18 @@ import dev.quorate.node.memory.BudgetGate;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceHost;
 import dev.quorate.service.WatchRequest;
+import dev.quorate.session.Acknowledgement;
 import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.Hash64;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -45,6 +55,7 @@ public final class RemoteData {
     private final @Nullable BudgetGate budget;
     private final LongSupplier logMicros;
     private final RemoteTransactions transactions;
+    private final ResultShares shares;
     private final Map<String, RemoteTarget> targets = new ConcurrentHashMap<>();
 
     /// The changes of a key up to a position.
@@ -56,28 +67,90 @@ public final class RemoteData {
         attempts = parts.attempts();
         budget = parts.budget();
         logMicros = parts.zero()::nowMicros;
-        transactions = new RemoteTransactions(node, parts.procedures(), parts.owner());
+        shares = new ResultShares(parts.results(), parts.zero()::view, logMicros);
+        transactions = new RemoteTransactions(node, parts.procedures(), parts.owner(), shares);
     }
 
     /// `Q.WRITE`.
     ///
-    /// @param id null if the client has none
-    /// @param idempotencyKey null if it has none
+    /// @param idempotencyKey null if the client has none
     public CompletableFuture<Bytes> write(
-            RemoteMessage message,
-            @Nullable WriteId id,
-            @Nullable String idempotencyKey,
-            Duration limit) {
+            RemoteMessage message, WriteId id, @Nullable String idempotencyKey, Duration limit) {
         return guarded(() -> {
             VShardId vshard = ServiceRequests.vshardOf(message.key());
-            SessionKey key = checked(id, limit).sessionKey(vshard);
-            return targetOf(message.type())
-                    .write(
-                            message,
-                            idempotencyKey,
-                            limit,
-                            (entry, left) -> attempts.send(key, vshard, entry, left));
+            RemoteTarget target = targetOf(message.type());
+            SessionKey shared =
+                    idempotencyKey == null
+                            ? null
+                            : target.keyOf(message, idempotencyKey, logMicros.getAsLong());
+            SessionKey key = Objects.requireNonNullElse(shared, checked(id).sessionKey(vshard));
+            return target.write(
+                    message,
+                    idempotencyKey,
+                    limit,
+                    (entry, left) -> send(id.sender(), key, entry, left));
         });
+    }
+
+    private CompletableFuture<Outcome> send(
+            String sender, SessionKey key, Bytes entry, Duration limit) {
+        ResultShares.Ticket ticket;
+        try {
+            ticket = shares.admit(sender, key);
+        } catch (RemoteError full) {
+            return CompletableFuture.completedFuture(
+                    new Outcome.Rejected(
+                            Outcome.Code.OVERLOADED,
+                            Outcome.Retry.LATER,
+                            /* leader= */ null,
+                            String.valueOf(full.getMessage())));
+        }
+        CompletableFuture<Outcome> sent =
+                attempts.send(key, new VShardId(key.vShard()), entry, limit);
+        return GivingUp.on(
+                sent,
+                sent.whenComplete((outcome, _) -> {
+                    if (outcome instanceof Outcome.Applied applied) {
+                        ticket.applied(applied.result().length());
+                    } else if (outcome instanceof Outcome.Rejected) {
+                        ticket.rejected();
+                    }
+                }));
+    }
+
+    /// `Q.ACK`: frees the results of a series that this node has served, up to a write.
+    ///
+    /// @return the number of groups that had some
+    public CompletableFuture<Integer> acknowledge(WriteId last) {
+        return guarded(() -> {
+            requireProtocol2();
+            Bytes entry = new Acknowledgement(last.high(), last.low(), last.number()).encode();
+            List<CompletableFuture<Void>> sent = new ArrayList<>();
+            for (List<SessionKey> keys : shares.upTo(last)) {
+                sent.add(
+                        cluster.shards()
+                                .submitOnce(
+                                        new VShardId(keys.getFirst().vShard()),
+                                        entry,
+                                        Shards.DEFAULT_DEADLINE,
+                                        NodeInput.Reach.FORWARD)
+                                .thenAccept(outcome -> {
+                                    var _ = Outcomes.applied(outcome);
+                                    shares.free(last.sender(), keys);
+                                }));
+            }
+            return CompletableFuture.allOf(sent.toArray(new CompletableFuture<?>[0]))
+                    .thenApply(_ -> sent.size());
+        });
+    }
+
+    private void requireProtocol2() {
+        if (!ClusterFeature.CLIENT_PROTOCOL_2.isIn(cluster.version())) {
+            throw new RemoteError(
+                    RemoteError.Code.TRYAGAIN,
+                    "a series needs cluster version 6, and this node has version "
+                            + cluster.version());
+        }
     }
 
     /// `Q.READ`; the result is the reply's JSON.
@@ -87,7 +160,10 @@ public final class RemoteData {
 
     /// `Q.BATCH`.
     public CompletableFuture<List<Bytes>> batch(
-            List<RemoteMessage> messages, @Nullable WriteId id, Duration limit) {
+            List<RemoteMessage> messages,
+            WriteId id,
+            @Nullable String idempotencyKey,
+            Duration limit) {
         return guarded(() -> {
             if (messages.isEmpty() || messages.size() > BATCH_MAX) {
                 throw RemoteError.malformed(
@@ -97,15 +173,26 @@ public final class RemoteData {
             return transactions.batch(
                     messages.stream().map(RemoteMessage::key).distinct().toList(),
                     messages.stream().map(one -> targetOf(one.type()).inTransaction(one)).toList(),
-                    checked(id, limit),
+                    new RemoteTransactions.Identity(
+                            checked(id), idempotencyKey, () -> digestOf(messages)),
                     limit);
         });
     }
 
+    private long digestOf(List<RemoteMessage> messages) {
+        BytesWriter all = new BytesWriter();
+        messages.forEach(one ->
+                all.text(one.type())
+                        .text(one.key())
+                        .text(one.name())
+                        .i64(targetOf(one.type()).digestOf(one)));
+        return Hash64.of(all.finish());
+    }
+
     /// `Q.CALL`.
     public CompletableFuture<Bytes> call(
-            String name, Bytes json, @Nullable WriteId id, Duration limit) {
-        return guarded(() -> transactions.call(name, json, checked(id, limit), limit));
+            String name, Bytes json, WriteId id, @Nullable String idempotencyKey, Duration limit) {
+        return guarded(() -> transactions.call(name, json, checked(id), idempotencyKey, limit));
     }
 
     /// `Q.CHANGES`.
@@ -139,19 +226,20 @@ public final class RemoteData {
     }
 
     /// An id for a write whose client has given none.
-    public WriteId newId(Duration limit) {
+    public WriteId newId(Duration limit, long connection) {
         return new WriteId(
                 node.scheduler().randomId(),
                 node.scheduler().randomId(),
-                logMicros.getAsLong() + limit.plus(Session.GRACE).toNanos() / 1_000);
+                /* number= */ 0,
+                logMicros.getAsLong() + limit.plus(Session.GRACE).toNanos() / 1_000,
+                Long.toString(connection));
     }
 
-    /// The client's id, or else one for this attempt alone.
-    private WriteId checked(@Nullable WriteId id, Duration limit) {
-        if (id == null) {
-            return newId(limit);
-        }
+    private WriteId checked(WriteId id) {
         id.requireLife(logMicros.getAsLong());
+        if (id.number() != 0) {
+            requireProtocol2();
+        }
         return id;
     }
 

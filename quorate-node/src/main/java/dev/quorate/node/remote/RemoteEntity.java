@@ -28,7 +28,9 @@ import dev.quorate.service.Change;
 import dev.quorate.service.Codec;
 import dev.quorate.service.Service;
 import dev.quorate.service.WatchRequest;
+import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Hash64;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -129,6 +131,18 @@ final class RemoteEntity implements RemoteTarget {
                         left -> send.apply(call.request().encode(), left),
                         refusal -> refusal)
                 .thenApply(outcome -> replyOf(Outcomes.applied(outcome).result()));
+    }
+
+    @Override
+    public @Nullable SessionKey keyOf(
+            RemoteMessage message, String idempotencyKey, long nowMicros) {
+        return null;
+    }
+
+    @Override
+    public long digestOf(RemoteMessage message) {
+        Message<?> decoded = decode(message);
+        return Hash64.of(entity.type().handlerOf(decoded).messages().encode(decoded));
     }
 
     @Override

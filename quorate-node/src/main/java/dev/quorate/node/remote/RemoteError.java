@@ -78,6 +78,8 @@ public final class RemoteError extends RuntimeException {
             case ServiceFullException full ->
                     new RemoteError(Code.LIMIT, full.outcome().sentence());
             case RejectedException rejected -> of(rejected.outcome());
+            case EntityException reused when reused.kind() == EntityException.Kind.KEY_REUSED ->
+                    new RemoteError(Code.FAILED, reused.kind() + " " + reused.getMessage());
             case EntityException invalid ->
                     new RemoteError(Code.INVALID, invalid.kind() + " " + invalid.getMessage());
             case UnknownException unknown ->

@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.entity.EntityFormats;
 import dev.quorate.entity.EntityLimits;
+import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.Transaction;
 import dev.quorate.node.call.Outcomes;
@@ -18,7 +19,9 @@ import dev.quorate.service.ServiceChange;
 import dev.quorate.service.ServiceEvent;
 import dev.quorate.service.WatchQuery;
 import dev.quorate.service.WatchRequest;
+import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Hash64;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -68,12 +71,26 @@ final class RemoteService<C, Q extends @Nullable Object, A extends @Nullable Obj
             @Nullable String idempotencyKey,
             Duration limit,
             BiFunction<Bytes, Duration, CompletableFuture<Outcome>> send) {
-        if (idempotencyKey != null) {
-            throw RemoteError.malformed("only entities have idempotency keys: use ID");
-        }
+
         return requests.submit(
                         message.key(), decode(commands, message), limit, send, refusal -> refusal)
                 .thenApply(outcome -> replyOf(Outcomes.applied(outcome).result()));
+    }
+
+    @Override
+    public SessionKey keyOf(RemoteMessage message, String idempotencyKey, long nowMicros) {
+        return requests.keyOf(
+                message.key(),
+                EntityRequest.Once.of(idempotencyKey, EntityRequest.Once.KEPT).key(),
+                nowMicros);
+    }
+
+    @Override
+    public long digestOf(RemoteMessage message) {
+        return Hash64.of(
+                message.isWrite()
+                        ? service.commands().encode(decode(commands, message))
+                        : service.queries().encode(decode(queries, message)));
     }
 
     @Override

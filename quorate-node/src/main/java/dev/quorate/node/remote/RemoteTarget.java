@@ -5,6 +5,7 @@ import dev.quorate.node.Transaction;
 import dev.quorate.node.call.PositionedRead;
 import dev.quorate.service.Change;
 import dev.quorate.service.WatchRequest;
+import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,13 @@ sealed interface RemoteTarget permits RemoteEntity, RemoteService {
             @Nullable String idempotencyKey,
             Duration limit,
             BiFunction<Bytes, Duration, CompletableFuture<Outcome>> send);
+
+    /// The key under which the group keeps the result of a write with an idempotency key; null if
+    /// the write keeps it itself.
+    @Nullable SessionKey keyOf(RemoteMessage message, String idempotencyKey, long nowMicros);
+
+    /// A hash of a message that does not depend on the order or the spacing of its JSON.
+    long digestOf(RemoteMessage message);
 
     /// Decodes a read, and sends it. The result is the reply's JSON.
     CompletableFuture<PositionedRead> read(RemoteMessage message, Duration limit);

@@ -12,6 +12,7 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.Transaction;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.call.KeptResult;
 import dev.quorate.node.call.Procedure;
 import dev.quorate.node.call.TransactionCalls;
 import dev.quorate.service.Codec;
@@ -19,6 +20,8 @@ import dev.quorate.service.ServiceAnswer;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.Hash64;
+import dev.quorate.types.KeySlot;
 import dev.quorate.types.PrintableText;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,11 +55,22 @@ final class RemoteTransactions {
 
     private final ClientNode node;
     private final TransactionCalls calls;
+    private final ResultShares shares;
     private final Supplier<Quorate> owner;
     private final Supplier<Map<String, Procedure>> procedures;
 
+    /// What makes the attempts of a call one write.
+    ///
+    /// @param idempotencyKey null if the client has none
+    /// @param digest of the messages, for that key
+    record Identity(WriteId id, @Nullable String idempotencyKey, LongSupplier digest) {}
+
     RemoteTransactions(
-            ClientNode node, Supplier<Map<String, Procedure>> procedures, Supplier<Quorate> owner) {
+            ClientNode node,
+            Supplier<Map<String, Procedure>> procedures,
+            Supplier<Quorate> owner,
+            ResultShares shares) {
+        this.shares = shares;
         this.procedures = procedures;
         this.node = node;
         this.owner = owner;
@@ -65,17 +80,19 @@ final class RemoteTransactions {
     CompletableFuture<List<Bytes>> batch(
             List<String> keys,
             List<Function<Transaction, Bytes>> steps,
-            WriteId id,
+            Identity id,
             Duration limit) {
         return spawn(() ->
                 transact(
+                        "batch",
                         id,
                         keys,
                         tx -> steps.stream().map(step -> step.apply(tx)).toList(),
                         limit));
     }
 
-    CompletableFuture<Bytes> call(String name, Bytes json, WriteId id, Duration limit) {
+    CompletableFuture<Bytes> call(
+            String name, Bytes json, WriteId id, @Nullable String idempotencyKey, Duration limit) {
         Map<String, Procedure> registered = procedures.get();
         Procedure procedure = registered.get(name);
         if (procedure == null) {
@@ -91,7 +108,15 @@ final class RemoteTransactions {
                 switch (procedure.body()) {
                     case Procedure.Transacts(var keys, var code) ->
                             transact(
-                                            id,
+                                            "call " + name,
+                                            new Identity(
+                                                    id,
+                                                    idempotencyKey,
+                                                    () ->
+                                                            Hash64.of(
+                                                                    procedure
+                                                                            .stored()
+                                                                            .encode(message))),
                                             keys.apply(message),
                                             tx -> List.of(replies.encode(code.apply(tx, message))),
                                             limit)
@@ -113,12 +138,26 @@ final class RemoteTransactions {
     }
 
     private List<Bytes> transact(
-            WriteId id,
+            String scope,
+            Identity identity,
             List<String> keys,
             Function<Transaction, List<Bytes>> body,
             Duration limit) {
         List<byte[]> encoded = keys.stream().map(key -> key.getBytes(UTF_8)).toList();
-        Bytes kept = calls.attemptOnce(id.requestId(), encoded, REPLIES, body, limit);
+        int home = TransactionCalls.firstSlotOf(encoded);
+        String key = identity.idempotencyKey();
+        KeptResult place =
+                key == null
+                        ? new KeptResult.InMemory(
+                                identity.id().transactionKey(KeySlot.vshardOfSlot(home)), home)
+                        : KeptResult.of(node, scope, key);
+        Long digest = key == null ? null : identity.digest().getAsLong();
+        Supplier<Bytes> attempt =
+                () -> calls.attemptOnce(place, digest, encoded, REPLIES, body, limit);
+        Bytes kept =
+                place instanceof KeptResult.InMemory memory
+                        ? counted(shares.admit(identity.id().sender(), memory.key()), attempt)
+                        : attempt.get();
         if (kept.at(0) >= EntityResult.FIRST_TAG
                 && EntityResult.decode(kept) instanceof EntityResult.Refused refused) {
             throw RemoteError.of(refused);
@@ -127,6 +166,19 @@ final class RemoteTransactions {
             case ServiceAnswer.Value(Bytes replies) -> REPLIES.decode(replies);
             case ServiceAnswer.Refused(String sentence) -> throw RemoteError.refusal(sentence);
         };
+    }
+
+    private static Bytes counted(ResultShares.Ticket ticket, Supplier<Bytes> attempt) {
+        try {
+            Bytes result = attempt.get();
+            ticket.applied(result.length());
+            return result;
+        } catch (RuntimeException failure) {
+            if (!(failure instanceof UnknownException)) {
+                ticket.rejected();
+            }
+            throw failure;
+        }
     }
 
     private <T> CompletableFuture<T> spawn(Supplier<T> blocking) {

@@ -10,7 +10,6 @@ import dev.quorate.coordination.Coordinator;
 import dev.quorate.coordination.ServedCall;
 import dev.quorate.metadata.ClaimRefusal;
 import dev.quorate.metadata.ClientChange;
-import dev.quorate.metadata.MetadataQuota;
 import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.Scheduler;
@@ -18,12 +17,17 @@ import dev.quorate.node.call.MachineDriver;
 import dev.quorate.node.call.RemoteParts;
 import dev.quorate.node.runtime.MetadataPort;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.Checksums;
 import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.MarkedCause;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -140,12 +144,66 @@ final class ServedCoordination implements RemoteCoordination {
     }
 
     @Override
+    public CompletableFuture<Optional<ClaimState>> tryLock(
+            RemoteCaller caller, long session, long number, String name) {
+        return call(
+                caller,
+                () -> new ClaimRequest.Try(session, number, name),
+                reply ->
+                        reply instanceof ClaimReply.Refused refused
+                                        && refused.cause() == ClaimRefusal.HELD
+                                ? Optional.empty()
+                                : Optional.of(state(reply)));
+    }
+
+    @Override
+    public CompletableFuture<ClaimReply.Setting> setting(RemoteCaller caller, String name) {
+        return call(
+                caller,
+                () -> new ClaimRequest.GetSetting(name),
+                reply -> expect(ClaimReply.Setting.class, reply));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> putSetting(
+            RemoteCaller caller, String name, String value, long version, String writer) {
+        Bytes own = Checksums.sha256(new BytesWriter().text(caller.user()).text(writer).finish());
+        return call(
+                caller,
+                () -> new ClaimRequest.PutSetting(name, value, version, own),
+                reply -> done(reply).id() == 1);
+    }
+
+    @Override
+    public CompletableFuture<ClaimReply.Settings> settings(
+            RemoteCaller caller, Predicate<String> isWanted, long knownVersion, Duration wait) {
+        return call(
+                caller,
+                () -> new ClaimRequest.ReadSettings(isWanted, knownVersion, wait),
+                reply -> expect(ClaimReply.Settings.class, reply));
+    }
+
+    @Override
     public CompletableFuture<Long> next(RemoteCaller caller, String sequence, long count) {
+        return count > COUNT_MAX
+                ? CompletableFuture.failedFuture(
+                        RemoteError.malformed(
+                                "at most " + COUNT_MAX + " numbers are taken at once"))
+                : onSequence(sequence, () -> new CoordinationCall.Take(sequence, count));
+    }
+
+    @Override
+    public CompletableFuture<Void> drop(RemoteCaller caller, String sequence) {
+        return onSequence(sequence, () -> new CoordinationCall.Drop(sequence)).thenAccept(_ -> {});
+    }
+
+    private CompletableFuture<Long> onSequence(String sequence, Supplier<CoordinationCall> call) {
         CompletableFuture<Long> result = new CompletableFuture<>();
         try {
+            requireSequences(sequence);
             var _ =
-                    numbers.take(checkedTake(sequence, count), Coordinator.GRACE)
-                            .thenAccept(taken -> complete(result, () -> first(taken)));
+                    numbers.call(call.get(), Coordinator.GRACE)
+                            .thenAccept(ended -> complete(result, () -> first(ended)));
         } catch (IllegalArgumentException bad) {
             result.completeExceptionally(RemoteError.malformed(String.valueOf(bad.getMessage())));
         } catch (RemoteError refusal) {
@@ -154,10 +212,7 @@ final class ServedCoordination implements RemoteCoordination {
         return result;
     }
 
-    private CoordinationCall.Take checkedTake(String sequence, long count) {
-        if (count > COUNT_MAX) {
-            throw RemoteError.malformed("at most " + COUNT_MAX + " numbers are taken at once");
-        }
+    private void requireSequences(String sequence) {
         if (sequence.startsWith("\0")) {
             throw RemoteError.malformed("the name of a sequence must not begin with U+0000");
         }
@@ -168,15 +223,16 @@ final class ServedCoordination implements RemoteCoordination {
         if (!ClusterFeature.CLIENT_SESSIONS.isIn(version)) {
             throw errorOf(ClaimServer.unsupported(version));
         }
-        return new CoordinationCall.Take(sequence, count);
     }
 
     private static long first(CallResult taken) {
         return switch (taken) {
             case CallResult.Done(long first) -> first;
             case CallResult.Refused(var outcome) ->
-                    throw outcome.sentence().endsWith(MetadataQuota.SEQUENCES.remedy())
-                            ? new RemoteError(RemoteError.Code.LIMIT, outcome.sentence())
+                    throw MarkedCause.SEQUENCES_FULL.isIn(outcome.sentence())
+                            ? new RemoteError(
+                                    RemoteError.Code.LIMIT,
+                                    outcome.sentence() + " Clients have dropSequence and Q.DROP.")
                             : RemoteError.of(outcome);
             case CallResult.InDoubt(String sentence) ->
                     throw new RemoteError(RemoteError.Code.UNKNOWN, sentence);
@@ -248,8 +304,12 @@ final class ServedCoordination implements RemoteCoordination {
     }
 
     private static ClaimReply.Done done(ClaimReply reply) {
-        if (reply instanceof ClaimReply.Done done) {
-            return done;
+        return expect(ClaimReply.Done.class, reply);
+    }
+
+    private static <T extends ClaimReply> T expect(Class<T> result, ClaimReply reply) {
+        if (result.isInstance(reply)) {
+            return result.cast(reply);
         }
         throw errorOf(reply);
     }
@@ -296,7 +356,10 @@ final class ServedCoordination implements RemoteCoordination {
                     new RemoteError(RemoteError.Code.TRYAGAIN, sentence);
             case ClaimReply.InDoubt(String sentence) ->
                     new RemoteError(RemoteError.Code.UNKNOWN, sentence);
-            case ClaimReply.Done _, ClaimReply.Queue _ ->
+            case ClaimReply.Done _,
+                    ClaimReply.Queue _,
+                    ClaimReply.Setting _,
+                    ClaimReply.Settings _ ->
                     throw new IllegalStateException("not an error: " + reply);
         };
     }

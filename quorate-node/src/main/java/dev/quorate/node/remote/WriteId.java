@@ -7,20 +7,32 @@ import dev.quorate.types.Checksums;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
 import java.nio.ByteBuffer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The identity of a client's write, equal at every attempt and on every node (rule C1).
 ///
 /// @param high with `low`, a hash of the user and the client's own id
+/// @param number in the series with this id, whose results the client acknowledges; otherwise 0
 /// @param expiresAtMicros log time after which the write is refused
-public record WriteId(long high, long low, long expiresAtMicros) {
+/// @param sender the client whose share of the memory the result takes (rule C12)
+public record WriteId(long high, long low, long number, long expiresAtMicros, String sender) {
+    /// The ids of `quorate-client`: one UUID per client, and a counter.
+    private static final Pattern OF_CLIENT = Pattern.compile("([0-9a-f-]{36})-[0-9]+");
+
     /// A group keeps each result until its expiry, in memory that all writers share.
     static final long LIFE_MICROS_MAX = 300_000_000;
 
     /// The identity of a user's write. No other user's id gives the same one.
-    public static WriteId of(String user, Bytes id, long expiresAtMicros) {
+    ///
+    /// @param connection the sender, unless the id names one
+    public static WriteId of(
+            String user, Bytes id, long number, long expiresAtMicros, long connection) {
         ByteBuffer hash =
                 Checksums.sha256(new BytesWriter().text(user).bytes(id).finish()).asBuffer();
-        return new WriteId(hash.getLong(), hash.getLong(), expiresAtMicros);
+        Matcher client = OF_CLIENT.matcher(id.toUtf8());
+        String sender = client.matches() ? user + " " + client.group(1) : Long.toString(connection);
+        return new WriteId(hash.getLong(), hash.getLong(), number, expiresAtMicros, sender);
     }
 
     /// @throws RemoteError if the expiry is not in the next five minutes
@@ -39,10 +51,15 @@ public record WriteId(long high, long low, long expiresAtMicros) {
     }
 
     SessionKey sessionKey(VShardId vshard) {
-        return new SessionKey(vshard.value(), high, low, /* sequence= */ 1, expiresAtMicros);
+        return number == 0
+                ? new SessionKey(vshard.value(), high, low, /* sequence= */ 1, expiresAtMicros)
+                : SessionKey.inSeries(vshard, high, low, number, expiresAtMicros);
     }
 
-    RequestId requestId() {
-        return RequestId.expiringAt(expiresAtMicros, high, low);
+    /// The key under which a transaction keeps its result in the vShard of its first key.
+    SessionKey transactionKey(VShardId home) {
+        return number == 0
+                ? SessionKey.of(RequestId.expiringAt(expiresAtMicros, high, low), home)
+                : sessionKey(home);
     }
 }

@@ -2,7 +2,6 @@ package dev.quorate.node.runtime;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.LinkOutages;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.DiskAlerts;
 import dev.quorate.metadata.MetadataCodec;
@@ -17,6 +16,7 @@ import dev.quorate.node.coordination.Observed;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.MarkedCause;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -167,7 +167,7 @@ public final class MetadataPort
             lostQuorum = "";
         } else if (outcome instanceof Outcome.Rejected refused
                 && refused.code() == Outcome.Code.NO_LEADER) {
-            lostQuorum = LinkOutages.quorumIn(refused.sentence());
+            lostQuorum = MarkedCause.NO_QUORUM.clauseIn(refused.sentence());
         }
         return outcome instanceof Outcome.Applied applied ? applied.at().index() : -1;
     }

@@ -19,8 +19,6 @@ import dev.quorate.transaction.SlotQuery;
 import dev.quorate.transaction.TransactionAnswer;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
-import dev.quorate.types.KeySlot;
-import dev.quorate.types.RequestId;
 import dev.quorate.types.SlotSet;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -265,10 +263,10 @@ final class LockedRun extends CachedAccess {
     }
 
     @Override
-    public @Nullable Bytes keptResult(RequestId id, int slot) {
-        Bytes name = nameOf(id, slot);
+    public @Nullable Bytes keptResult(SessionKey id, int slot) {
+        Bytes name = id.encode();
         for (CoordinatorInput.Result earlier : results) {
-            if (earlier.row().name().equals(name)) {
+            if (SessionKey.decode(earlier.row().name()).identity().equals(id.identity())) {
                 return earlier.row().result();
             }
         }
@@ -284,12 +282,8 @@ final class LockedRun extends CachedAccess {
     }
 
     @Override
-    public void keepResult(RequestId id, int slot, Bytes result) {
+    public void keepResult(SessionKey id, int slot, Bytes result) {
         lock(SlotSet.of(slot));
-        results.add(new CoordinatorInput.Result(slot, new Remembered(nameOf(id, slot), result)));
-    }
-
-    static Bytes nameOf(RequestId id, int slot) {
-        return SessionKey.of(id, KeySlot.vshardOfSlot(slot)).encode();
+        results.add(new CoordinatorInput.Result(slot, new Remembered(id.encode(), result)));
     }
 }

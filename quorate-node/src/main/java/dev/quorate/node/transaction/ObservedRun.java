@@ -3,6 +3,7 @@ package dev.quorate.node.transaction;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.node.runtime.RequestGateway;
+import dev.quorate.session.SessionKey;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.transaction.SlotQuery;
 import dev.quorate.transaction.SlotQuery.Observation;
@@ -10,7 +11,6 @@ import dev.quorate.transaction.TransactionAnswer;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
-import dev.quorate.types.RequestId;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -124,12 +124,12 @@ final class ObservedRun extends CachedAccess {
     }
 
     @Override
-    public @Nullable Bytes keptResult(RequestId id, int slot) {
+    public @Nullable Bytes keptResult(SessionKey id, int slot) {
         throw onlyReads();
     }
 
     @Override
-    public void keepResult(RequestId id, int slot, Bytes result) {
+    public void keepResult(SessionKey id, int slot, Bytes result) {
         throw onlyReads();
     }
 

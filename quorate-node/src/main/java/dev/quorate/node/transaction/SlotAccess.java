@@ -1,9 +1,9 @@
 package dev.quorate.node.transaction;
 
+import dev.quorate.session.SessionKey;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
-import dev.quorate.types.RequestId;
 import dev.quorate.types.SlotSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -65,8 +65,8 @@ public interface SlotAccess {
     /// [TransactionJob#keptResultQuery] reads it early.
     ///
     /// @throws dev.quorate.node.UnknownException if the id has expired
-    @Nullable Bytes keptResult(RequestId id, int slot);
+    @Nullable Bytes keptResult(SessionKey id, int slot);
 
     /// Keeps a result with the commit, unless the present body throws.
-    void keepResult(RequestId id, int slot, Bytes result);
+    void keepResult(SessionKey id, int slot, Bytes result);
 }

@@ -1,10 +1,10 @@
 package dev.quorate.node.transaction;
 
 import dev.quorate.read.GroupQuery;
+import dev.quorate.session.SessionKey;
 import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.transaction.SlotQuery;
-import dev.quorate.types.RequestId;
 import dev.quorate.types.SlotSet;
 import java.time.Duration;
 import java.util.List;
@@ -84,10 +84,8 @@ public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
 
     /// The first read that saves [SlotAccess#keptResult] a round trip, and reserves room for the
     /// result.
-    public static SlotBytes keptResultQuery(RequestId id, int slot) {
+    public static SlotBytes keptResultQuery(SessionKey id, int slot) {
         return new SlotBytes(
-                slot,
-                new GroupQuery.Slots(new SlotQuery.KeptResult(LockedRun.nameOf(id, slot)))
-                        .encode());
+                slot, new GroupQuery.Slots(new SlotQuery.KeptResult(id.encode())).encode());
     }
 }

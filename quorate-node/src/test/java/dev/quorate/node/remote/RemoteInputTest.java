@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.quorate.node.Json;
 import dev.quorate.node.json.ClientJson;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
 import java.math.BigDecimal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -76,10 +77,10 @@ class RemoteInputTest {
     @Test
     void anIdBelongsToItsUser() {
         long expiry = 1_800_000_000_000_000L;
-        WriteId own = WriteId.of("shop", Bytes.utf8("1"), expiry);
-        assertThat(WriteId.of("shop", Bytes.utf8("1"), expiry)).isEqualTo(own);
-        assertThat(WriteId.of("admin", Bytes.utf8("1"), expiry)).isNotEqualTo(own);
-        assertThat(WriteId.of("sho", Bytes.utf8("p1"), expiry)).isNotEqualTo(own);
-        assertThat(own.requestId().expiresAtMicros()).isEqualTo(expiry);
+        WriteId own = WriteId.of("shop", Bytes.utf8("1"), 0, expiry, 7);
+        assertThat(WriteId.of("shop", Bytes.utf8("1"), 0, expiry, 7)).isEqualTo(own);
+        assertThat(WriteId.of("admin", Bytes.utf8("1"), 0, expiry, 7)).isNotEqualTo(own);
+        assertThat(WriteId.of("sho", Bytes.utf8("p1"), 0, expiry, 7)).isNotEqualTo(own);
+        assertThat(own.transactionKey(new VShardId(3)).notAfterMicros()).isEqualTo(expiry);
     }
 }

@@ -37,6 +37,11 @@ public record EntityName(String type, Bytes name) {
                         .finish());
     }
 
+    /// The name of the kept result of a transaction, in the slot of its idempotency key.
+    public static EntityName ofTransaction(String scope, String idempotencyKey) {
+        return of("", idempotencyKey).result(scope);
+    }
+
     /// Whether it is from [#result].
     public boolean isResult() {
         return type.endsWith(RESULTS);

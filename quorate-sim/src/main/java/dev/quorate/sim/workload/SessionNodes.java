@@ -4,6 +4,7 @@ import dev.quorate.core.NodeEffect;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.Procedures;
 import dev.quorate.node.SteppedNode;
+import dev.quorate.node.call.ResultLimits;
 import dev.quorate.node.remote.RemoteCaller;
 import dev.quorate.node.remote.RemoteCalls;
 import dev.quorate.node.remote.RemoteCoordination;
@@ -71,7 +72,7 @@ public final class SessionNodes {
                         ++starts << REQUEST_ID_BITS,
                         List.of());
         node.useClusterTime(process::clusterMicros, process::latestMicros);
-        node.startRemote(BankModel.SERVICES, Procedures.of());
+        node.startRemote(BankModel.SERVICES, Procedures.of(), ResultLimits.NONE);
         RemoteCalls calls = Objects.requireNonNull(RemoteCalls.of(node));
         node.accept(new NodeEffect.MetadataChanged(MetadataView.EMPTY, view));
         processes.put(process.id(), new Running(scheduler, node, calls));

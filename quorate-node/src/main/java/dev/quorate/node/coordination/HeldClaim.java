@@ -1,0 +1,69 @@
+package dev.quorate.node.coordination;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.lock.Holders;
+import dev.quorate.node.RejectedException;
+import java.util.concurrent.CompletableFuture;
+
+/// A lock or a candidacy of this node, as one of its [Holders]. Thread-safe.
+final class HeldClaim implements Holders.Claim {
+    final CallHandle place;
+    private final Holders holders;
+    private final String label;
+
+    private HeldClaim(CallHandle place, Holders holders, String label) {
+        this.place = place;
+        this.holders = holders;
+        this.label = label;
+    }
+
+    /// Gives a holding to the calling thread.
+    ///
+    /// @throws RejectedException if the node stops
+    static HeldClaim of(CallHandle place, Holders holders, String label) {
+        HeldClaim claim = new HeldClaim(place, holders, label);
+        if (!holders.add(claim, Thread.currentThread())) {
+            place.release();
+            throw new RejectedException(
+                    new Outcome.Rejected(
+                            Outcome.Code.STOPPING,
+                            Outcome.Retry.NEVER,
+                            /* leader= */ null,
+                            "the node is stopping"));
+        }
+        return claim;
+    }
+
+    @Override
+    public boolean isLost() {
+        return place.lost.hasHappened();
+    }
+
+    @Override
+    public boolean isFirst() {
+        return !isLost() && place.isFirst();
+    }
+
+    @Override
+    public boolean isWatched() {
+        return place.lost.isWatched();
+    }
+
+    @Override
+    public CompletableFuture<?> reportLoss() {
+        if (place.lost.fire()) {
+            place.lost.awaitDelivery(System.nanoTime() + HoldingEvent.DELIVERY_NANOS_MAX);
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    void close() {
+        place.release();
+        holders.remove(this);
+    }
+
+    @Override
+    public String toString() {
+        return label;
+    }
+}

@@ -1,0 +1,42 @@
+package dev.quorate.spring;
+
+import dev.quorate.client.QuorateClient;
+import dev.quorate.node.Quorate;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/// The health indicators for Spring Boot 4.
+final class Boot4Health {
+    private Boot4Health() {}
+
+    private static Health of(HealthState state) {
+        return (state.isUp() ? Health.up() : Health.down()).withDetails(state.details()).build();
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(HealthIndicator.class)
+    @ConditionalOnMissingClass("org.springframework.boot.actuate.health.HealthIndicator")
+    static class OfClient {
+        @Bean
+        @ConditionalOnMissingBean(name = "quorateClientHealthIndicator")
+        HealthIndicator quorateClientHealthIndicator(QuorateClient client) {
+            return () -> of(HealthState.of(client));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(HealthIndicator.class)
+    @ConditionalOnMissingClass("org.springframework.boot.actuate.health.HealthIndicator")
+    static class OfNode {
+        @Bean
+        @ConditionalOnMissingBean(name = "quorateHealthIndicator")
+        HealthIndicator quorateHealthIndicator(Quorate node) {
+            return () -> of(QuorateNodeAutoConfiguration.healthOf(node));
+        }
+    }
+}

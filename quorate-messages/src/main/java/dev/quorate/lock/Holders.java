@@ -45,6 +45,9 @@ public final class Holders {
         CompletableFuture<?> reportLoss();
     }
 
+    /// Creates the register of a node or a client.
+    public Holders() {}
+
     /// Adds a claim that the application is about to get.
     ///
     /// @return false if the end has begun, so that the claim must be released instead

@@ -128,8 +128,8 @@ public final class BackupProblems {
                     Kind.ARCHIVE_STOPPED.critical(
                             "cluster",
                             "No node writes the archive in " + directory + ".",
-                            "Give a running node access to the location and its key file, or end the archive with"
-                                    + " `quorate backup --stop`."));
+                            "Give a running node access to the location and its key file, or end"
+                                    + " the archive with `quorate backup --stop`."));
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.quorate.kv.remote;
 
-import dev.quorate.coordination.ClaimReply;
 import dev.quorate.node.remote.RemoteCaller;
 import dev.quorate.node.remote.RemoteCoordination;
 import dev.quorate.node.remote.RemoteError;
@@ -8,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -121,8 +121,8 @@ final class RecordedCoordination implements RemoteCoordination {
     }
 
     @Override
-    public CompletableFuture<ClaimReply.Setting> setting(RemoteCaller caller, String name) {
-        return record(new ClaimReply.Setting("", 0), "setting", name);
+    public CompletableFuture<Versioned<String>> setting(RemoteCaller caller, String name) {
+        return record(new Versioned<>(0, ""), "setting", name);
     }
 
     @Override
@@ -132,8 +132,8 @@ final class RecordedCoordination implements RemoteCoordination {
     }
 
     @Override
-    public CompletableFuture<ClaimReply.Settings> settings(
+    public CompletableFuture<Versioned<SortedMap<String, String>>> settings(
             RemoteCaller caller, Predicate<String> isWanted, long knownVersion, Duration wait) {
-        return record(new ClaimReply.Settings(1, new TreeMap<>()), "settings", knownVersion);
+        return record(new Versioned<>(1, new TreeMap<>()), "settings", knownVersion);
     }
 }

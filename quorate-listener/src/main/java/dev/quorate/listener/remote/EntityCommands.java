@@ -7,7 +7,6 @@ import dev.quorate.node.remote.RemoteData;
 import dev.quorate.node.remote.RemoteError;
 import dev.quorate.node.remote.RemoteMessage;
 import dev.quorate.node.remote.WriteId;
-import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,7 +91,7 @@ final class EntityCommands {
     }
 
     private long seriesNumber() {
-        return arguments.number("the number", 1, SessionKey.NUMBER_MAX);
+        return arguments.number("the number", 1, WriteId.NUMBER_MAX);
     }
 
     private void writeOptions() {

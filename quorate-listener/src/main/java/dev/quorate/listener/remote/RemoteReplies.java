@@ -1,6 +1,5 @@
 package dev.quorate.listener.remote;
 
-import dev.quorate.coordination.ClaimReply;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.listener.topology.Topology;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -132,9 +132,9 @@ public final class RemoteReplies {
         return Reply.list(new Reply.Int(members.version()), new Reply.Sequence(claims));
     }
 
-    static Reply settings(ClaimReply.Settings settings) {
+    static Reply settings(RemoteCoordination.Versioned<SortedMap<String, String>> settings) {
         List<Reply> pairs = new ArrayList<>();
-        settings.values()
+        settings.value()
                 .forEach((name, value) ->
                         pairs.add(Reply.list(Reply.text(name), Reply.text(value))));
         return Reply.list(new Reply.Int(settings.version()), new Reply.Sequence(pairs));

@@ -1,10 +1,10 @@
 package dev.quorate.node.remote;
 
-import dev.quorate.coordination.ClaimReply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -37,6 +37,9 @@ public interface RemoteCoordination {
     ///
     /// @param version differs for different claims; at least 1
     record Claimants(long version, List<Claimant> claims) {}
+
+    /// One setting or several, and their version.
+    record Versioned<T>(long version, T value) {}
 
     /// `Q.SESSION OPEN`.
     CompletableFuture<OpenedSession> open(RemoteCaller caller, Duration lifetime);
@@ -93,7 +96,7 @@ public interface RemoteCoordination {
             RemoteCaller caller, long session, long number, String name);
 
     /// `Q.GETSETTING`.
-    CompletableFuture<ClaimReply.Setting> setting(RemoteCaller caller, String name);
+    CompletableFuture<Versioned<String>> setting(RemoteCaller caller, String name);
 
     /// `Q.PUTSETTING`; the result is false if the setting has another version.
     CompletableFuture<Boolean> putSetting(
@@ -102,6 +105,6 @@ public interface RemoteCoordination {
     /// `Q.SETTINGS`.
     ///
     /// @param knownVersion the reply waits while this is the version; 0 for none
-    CompletableFuture<ClaimReply.Settings> settings(
+    CompletableFuture<Versioned<SortedMap<String, String>>> settings(
             RemoteCaller caller, Predicate<String> isWanted, long knownVersion, Duration wait);
 }

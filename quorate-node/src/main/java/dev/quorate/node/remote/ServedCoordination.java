@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -157,11 +158,14 @@ final class ServedCoordination implements RemoteCoordination {
     }
 
     @Override
-    public CompletableFuture<ClaimReply.Setting> setting(RemoteCaller caller, String name) {
+    public CompletableFuture<Versioned<String>> setting(RemoteCaller caller, String name) {
         return call(
                 caller,
                 () -> new ClaimRequest.GetSetting(name),
-                reply -> expect(ClaimReply.Setting.class, reply));
+                reply -> {
+                    ClaimReply.Setting one = expect(ClaimReply.Setting.class, reply);
+                    return new Versioned<>(one.version(), one.value());
+                });
     }
 
     @Override
@@ -175,12 +179,15 @@ final class ServedCoordination implements RemoteCoordination {
     }
 
     @Override
-    public CompletableFuture<ClaimReply.Settings> settings(
+    public CompletableFuture<Versioned<SortedMap<String, String>>> settings(
             RemoteCaller caller, Predicate<String> isWanted, long knownVersion, Duration wait) {
         return call(
                 caller,
                 () -> new ClaimRequest.ReadSettings(isWanted, knownVersion, wait),
-                reply -> expect(ClaimReply.Settings.class, reply));
+                reply -> {
+                    ClaimReply.Settings all = expect(ClaimReply.Settings.class, reply);
+                    return new Versioned<>(all.version(), all.values());
+                });
     }
 
     @Override

@@ -17,6 +17,9 @@ import java.util.regex.Pattern;
 /// @param expiresAtMicros log time after which the write is refused
 /// @param sender the client whose share of the memory the result takes (rule C12)
 public record WriteId(long high, long low, long number, long expiresAtMicros, String sender) {
+    /// The highest number in a series.
+    public static final long NUMBER_MAX = SessionKey.NUMBER_MAX;
+
     /// The ids of `quorate-client`: one UUID per client, and a counter.
     private static final Pattern OF_CLIENT = Pattern.compile("([0-9a-f-]{36})-[0-9]+");
 

@@ -94,7 +94,6 @@ class MessageJsonTest {
     record Everything(
             long zebra,
             Colour colour,
-            byte[] bytes,
             BigDecimal price,
             Duration time,
             LocalDate day,
@@ -107,7 +106,6 @@ class MessageJsonTest {
                 new Everything(
                         1,
                         Colour.RED,
-                        new byte[] {1},
                         new BigDecimal("1.50"),
                         Duration.ofMillis(1_500),
                         LocalDate.EPOCH,

@@ -4,6 +4,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.ClusterFeature;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The command with which the archive makes all replicas of a group of the store record its
@@ -46,7 +47,8 @@ public record ArchiveTick(long archivedMicros, long bytesMax, Kind kind, long de
     /// Encodes the command.
     public Bytes encode() {
         BytesWriter out = new BytesWriter().u8(FORMAT).i64(archivedMicros).i64(bytesMax);
-        return (kind == Kind.PLAIN ? out : out.u8(kind.ordinal()).i64(detail)).finish();
+        return (kind == Kind.PLAIN ? out : out.choice(List.of(Kind.values()), kind).i64(detail))
+                .finish();
     }
 
     /// The tick in a command; null for any other command.

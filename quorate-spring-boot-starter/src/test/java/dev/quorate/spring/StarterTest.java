@@ -185,7 +185,7 @@ class StarterTest {
                     .toString()
                     .split(" ", 2)[0];
         } catch (ReflectiveOperationException failure) {
-            throw new AssertionError(failure);
+            throw new LinkageError(failure.getMessage(), failure);
         }
     }
 

@@ -296,6 +296,8 @@ class CallContractTest {
                                 .commit();
 
         assertThat(batch.apply(2)).isEqualTo(batch.apply(2)).containsExactly(2L, 1L);
+        assertThatThrownBy(() -> entities.client.once("").call(new Move("x", "y", 1)))
+                .hasMessageContaining("must not be empty");
         assertThatThrownBy(() -> batch.apply(3)).hasMessageContaining("KEY_REUSED");
         assertThat(entities.client.once("b").call(new Move("x", "y", 1))).isEqualTo(2);
         assertThatThrownBy(() -> entities.client.once("b").call(new Move("y", "x", 1)))
@@ -383,22 +385,30 @@ class CallContractTest {
                     stopping.countDown();
                     mayStop.join();
                 });
-        Thread.ofPlatform()
-                .start(() -> {
-                    try (FencedLock lock = locks.lock("ending")) {
-                        working.countDown();
-                        lock.lost().join();
-                        stopping.countDown();
-                        mayStop.join();
-                    } catch (InterruptedException unexpected) {
-                        throw new AssertionError(unexpected);
-                    }
-                });
-        working.await();
-
         Thread closing =
                 Thread.ofPlatform()
-                        .start(caller == Caller.NODE ? node.coordination()::close : own::close);
+                        .start(() -> {
+                            try {
+                                // the thread that closes has taken the lock, and passed it on
+                                FencedLock lock = locks.lock("ending");
+                                Thread.ofPlatform()
+                                        .start(() -> {
+                                            try (lock) {
+                                                CompletableFuture<Void> lost = lock.lost();
+                                                working.countDown();
+                                                lost.join();
+                                                stopping.countDown();
+                                                mayStop.join();
+                                            }
+                                        });
+                                working.await();
+                            } catch (InterruptedException unexpected) {
+                                throw new AssertionError(unexpected);
+                            }
+                            Runnable end =
+                                    caller == Caller.NODE ? node.coordination()::close : own::close;
+                            end.run();
+                        });
         stopping.await();
         // two entries in group 0, which a release would have preceded
         node.settings().set("ending", "1" + caller);

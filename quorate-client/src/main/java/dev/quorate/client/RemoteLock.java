@@ -32,6 +32,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
     private final @Nullable Thread owner;
     private volatile long token;
     private volatile boolean isWatched;
+    private volatile boolean isShared;
     private volatile boolean isStopped;
 
     private RemoteLock(
@@ -87,11 +88,13 @@ public final class RemoteLock implements FencedLock, Candidacy {
 
     @Override
     public long token() {
+        noteUse();
         return token;
     }
 
     @Override
     public boolean isHeld() {
+        noteUse();
         return !isStopped && calls.driver().get(core -> claim.join().isFirst());
     }
 
@@ -107,6 +110,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
 
     @Override
     public CompletableFuture<Void> lost() {
+        noteUse();
         isWatched = true;
         return lostFutures.next();
     }
@@ -121,6 +125,12 @@ public final class RemoteLock implements FencedLock, Candidacy {
     /// Like [#close], without blocking.
     public CompletableFuture<Void> closeAsync() {
         return release().thenRunAsync(() -> {}, calls.driver().callbacks());
+    }
+
+    private void noteUse() {
+        if (!Thread.currentThread().equals(owner)) {
+            isShared = true;
+        }
     }
 
     private CompletableFuture<Void> release() {
@@ -146,6 +156,11 @@ public final class RemoteLock implements FencedLock, Candidacy {
         @Override
         public boolean isFirst() {
             return isHeld();
+        }
+
+        @Override
+        public boolean isShared() {
+            return isShared;
         }
 
         @Override

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 /// On nodes with little room for results, loaders write with long deadlines beside a modest client.
 /// Clients also try a free lock together.
 ///
-/// Rule C7: otherwise a loader would stall. Rule C8: otherwise a free lock would go to nobody. Rule
-/// C12: otherwise one client could stop all others.
+/// Rule C7: otherwise a loader would stall. Rule C8: otherwise a free lock would go to no client.
+/// Rule C12: otherwise one client could stop all others.
 final class GreedyLoaders {
     /// A client's share of it is the least that it always gets: 256 small results per node.
     static final ResultLimits LIMITS = new ResultLimits(1 << 20, Integer.MAX_VALUE);
@@ -161,7 +161,7 @@ final class GreedyLoaders {
         for (long[] miss : misses) {
             if (grants.stream().noneMatch(grant -> grant[0] <= miss[1] && grant[1] >= miss[0])) {
                 throw cluster.unsafe(
-                        "a try was refused at " + miss[1] + ", although nobody had the lock");
+                        "a try was refused at " + miss[1] + ", although the lock was free");
             }
             program.count("refused tries");
         }

@@ -36,6 +36,11 @@ public final class Holders {
         /// Whether it holds or leads now.
         boolean isFirst();
 
+        /// Whether another thread than the one that has got it has used it.
+        default boolean isShared() {
+            return false;
+        }
+
         /// Whether the application has asked to be told of a loss.
         boolean isWatched();
 
@@ -73,8 +78,9 @@ public final class Holders {
         return isStopping;
     }
 
-    /// Reports all claims as lost, and waits for their holders. It does not wait for the calling
-    /// thread, or for one that has ended without leaving a listener. An interrupt stays set.
+    /// Reports all claims as lost, and waits for their holders. It does not wait for a claim that
+    /// only the calling thread has used, or only one that has ended without leaving a listener. An
+    /// interrupt stays set.
     ///
     /// @return whether the claims may be released; otherwise they must expire
     public boolean stop(Duration grace) {
@@ -87,7 +93,7 @@ public final class Holders {
                                     one.equals(Thread.currentThread())
                                             || !(one.isAlive() || claim.isWatched()))
                             .isPresent();
-            if (!isIdle && claim.isFirst()) {
+            if ((!isIdle || claim.isShared()) && claim.isFirst()) {
                 working.add(claim);
             }
             reports.add(claim.reportLoss());

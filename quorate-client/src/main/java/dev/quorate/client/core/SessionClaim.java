@@ -34,6 +34,9 @@ public final class SessionClaim {
     /// Whether an earlier attempt of the present command may still arrive.
     private boolean mayBeCopied;
 
+    /// Rights that were given command by command may lack `Q.TRY`.
+    private boolean mayTry = true;
+
     String lastFailure = "";
 
     /// What a claim is for. The names are part of the protocol.
@@ -113,6 +116,7 @@ public final class SessionClaim {
     private boolean isTry() {
         return spec.kind() == Kind.LOCK
                 && spec.waitNanos() < QUEUE_NANOS_MIN
+                && mayTry
                 && core.connections.map.hasProtocol2();
     }
 
@@ -152,6 +156,9 @@ public final class SessionClaim {
             lastFailure = refusal.sentence();
             if (refusal.code().equals("TRYAGAIN")) {
                 ask(command, "");
+            } else if (refusal.code().equals("NOPERM") && command.words().get(0).equals("Q.TRY")) {
+                mayTry = false;
+                send();
             } else {
                 fail(refusal);
             }

@@ -378,6 +378,16 @@ class ClientCoreTest {
     }
 
     @Test
+    void aUserWhoMayOnlyClaimStillTries() {
+        protocol = 2;
+        lock(0);
+
+        reply(last(), "-NOPERM no right to run q.try");
+
+        assertThat(last().text()).startsWith("Q.CLAIM 9 2 LOCK x");
+    }
+
+    @Test
     void aHolderHasOneConnectionAndWaitsTakeNoRoomFromCalls() {
         heldLock();
         assertThat(open).hasSize(1);

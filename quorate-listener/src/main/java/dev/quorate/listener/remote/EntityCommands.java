@@ -96,6 +96,9 @@ final class EntityCommands {
 
     private void writeOptions() {
         options("ID", "SERIES", "ONCE", "TIMEOUT");
+        if (idempotencyKey != null && idempotencyKey.isEmpty()) {
+            throw RemoteError.malformed("an idempotency key must not be empty");
+        }
         if (id != null && id.number() == 0 && idempotencyKey != null) {
             throw RemoteError.malformed("a write has ID or ONCE, not both");
         }

@@ -8,11 +8,9 @@ import java.util.concurrent.CompletableFuture;
 public final class Candidate implements Candidacy, AutoCloseable {
 
     private final HeldClaim claim;
-    private final CallHandle place;
 
     Candidate(HeldClaim claim) {
         this.claim = claim;
-        place = claim.place;
     }
 
     /// Waits until this candidate leads.
@@ -20,25 +18,25 @@ public final class Candidate implements Candidacy, AutoCloseable {
     /// @return false if the limit has passed, or it cannot be elected any more ([#lost])
     @Override
     public boolean awaitElected(Duration limit) throws InterruptedException {
-        return !claim.isLost() && place.awaitFirst(limit) && !claim.isLost();
+        return !claim.isLost() && claim.use().awaitFirst(limit) && !claim.isLost();
     }
 
     /// Whether this candidate certainly leads now.
     @Override
     public boolean isLeader() {
-        return claim.isFirst();
+        return claim.use().isFirst() && !claim.isLost();
     }
 
     /// The fencing token: every later leader has a higher one ([ClusterLock#token]).
     @Override
     public long token() {
-        return place.value();
+        return claim.use().value();
     }
 
     /// Completes when this candidate does not lead any more and will not be elected: stand again.
     @Override
     public CompletableFuture<Void> lost() {
-        return place.lost.future();
+        return claim.use().lost.future();
     }
 
     /// Resigns.

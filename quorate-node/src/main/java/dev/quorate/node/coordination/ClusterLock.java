@@ -6,11 +6,9 @@ import java.util.concurrent.CompletableFuture;
 /// A lock that this client holds until it is closed, or lost.
 public final class ClusterLock implements FencedLock, AutoCloseable {
     private final HeldClaim claim;
-    private final CallHandle place;
 
     ClusterLock(HeldClaim claim) {
         this.claim = claim;
-        place = claim.place;
     }
 
     /// The fencing token: every later holder gets a higher one. A resource that refuses requests
@@ -18,20 +16,20 @@ public final class ClusterLock implements FencedLock, AutoCloseable {
     /// know that it has lost the lock.
     @Override
     public long token() {
-        return place.value();
+        return claim.use().value();
     }
 
     /// Whether the lock is certainly held now. It can be lost when group 0 does not answer for ten
     /// seconds.
     @Override
     public boolean isHeld() {
-        return !claim.isLost() && place.isHeld();
+        return !claim.isLost() && claim.use().isHeld();
     }
 
     /// Completes when the lock was lost or released.
     @Override
     public CompletableFuture<Void> lost() {
-        return place.lost.future();
+        return claim.use().lost.future();
     }
 
     /// Releases the lock.

@@ -7,9 +7,11 @@ import java.util.concurrent.CompletableFuture;
 
 /// A lock or a candidacy of this node, as one of its [Holders]. Thread-safe.
 final class HeldClaim implements Holders.Claim {
-    final CallHandle place;
+    private final CallHandle place;
     private final Holders holders;
     private final String label;
+    private final Thread owner = Thread.currentThread();
+    private volatile boolean isShared;
 
     private HeldClaim(CallHandle place, Holders holders, String label) {
         this.place = place;
@@ -22,7 +24,7 @@ final class HeldClaim implements Holders.Claim {
     /// @throws RejectedException if the node stops
     static HeldClaim of(CallHandle place, Holders holders, String label) {
         HeldClaim claim = new HeldClaim(place, holders, label);
-        if (!holders.add(claim, Thread.currentThread())) {
+        if (!holders.add(claim, claim.owner)) {
             place.release();
             throw new RejectedException(
                     new Outcome.Rejected(
@@ -32,6 +34,19 @@ final class HeldClaim implements Holders.Claim {
                             "the node is stopping"));
         }
         return claim;
+    }
+
+    /// The holding, for a call of the application.
+    CallHandle use() {
+        if (!owner.equals(Thread.currentThread())) {
+            isShared = true;
+        }
+        return place;
+    }
+
+    @Override
+    public boolean isShared() {
+        return isShared;
     }
 
     @Override

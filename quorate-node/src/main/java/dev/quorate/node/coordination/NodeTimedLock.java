@@ -32,7 +32,7 @@ final class NodeTimedLock implements TimedLock {
                 return Optional.empty();
             }
         } catch (UnknownException unknown) {
-            // nobody else could release it
+            // no other caller could release it
             var _ =
                     metadata.commitInBackground(
                             entryOf(

@@ -14,13 +14,13 @@ import org.slf4j.LoggerFactory;
 public final class RequestRetries {
     private static final Logger LOG = LoggerFactory.getLogger(RequestRetries.class);
 
-    /// The first and the longest backoff, as parts of the patience.
+    /// The first and the longest backoff, as parts of the retryLimit.
     private static final int FIRST_DIVISOR = 3_000;
 
     private static final int LAST_DIVISOR = 100;
 
     private final Scheduler scheduler;
-    private final long patienceNanos;
+    private final long retryLimitNanos;
 
     // guarded by this
     private final Set<Thread> sending = new HashSet<>();
@@ -36,10 +36,10 @@ public final class RequestRetries {
 
     /// Creates the retries of a job.
     ///
-    /// @param patience how long one request may keep failing
-    public RequestRetries(Scheduler scheduler, Duration patience) {
+    /// @param retryLimit how long one request may keep failing
+    public RequestRetries(Scheduler scheduler, Duration retryLimit) {
         this.scheduler = scheduler;
-        patienceNanos = patience.toNanos();
+        retryLimitNanos = retryLimit.toNanos();
     }
 
     /// The same store with these retries. A directory has no outages that pass by themselves.
@@ -55,13 +55,13 @@ public final class RequestRetries {
 
     <T extends @Nullable Object> T repeat(Request<T> request) throws IOException {
         long beganNanos = scheduler.nanos();
-        for (long pauseNanos = patienceNanos / FIRST_DIVISOR;
+        for (long pauseNanos = retryLimitNanos / FIRST_DIVISOR;
                 ;
-                pauseNanos = Math.min(2 * pauseNanos, patienceNanos / LAST_DIVISOR)) {
+                pauseNanos = Math.min(2 * pauseNanos, retryLimitNanos / LAST_DIVISOR)) {
             try {
                 return attempt(request);
             } catch (IOException failed) {
-                if (scheduler.nanos() - beganNanos >= patienceNanos) {
+                if (scheduler.nanos() - beganNanos >= retryLimitNanos) {
                     hasEnded = true;
                 }
                 if (failed instanceof ObjectStore.Refused

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 public final class RequestRetries {
     private static final Logger LOG = LoggerFactory.getLogger(RequestRetries.class);
 
-    /// The first and the longest backoff, as parts of the retryLimit.
+    /// The first and the longest backoff, as parts of the limit.
     private static final int FIRST_DIVISOR = 3_000;
 
     private static final int LAST_DIVISOR = 100;

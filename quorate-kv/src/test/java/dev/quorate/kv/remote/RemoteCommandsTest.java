@@ -83,7 +83,7 @@ class RemoteCommandsTest {
                         : "[[:0, :16383, 127.0.0.1:" + server.address().getPort() + "]]";
 
         assertThat(client.call("Q.INFO"))
-                .startsWith("[:1, " + node.view().cluster() + ", :")
+                .startsWith("[:2, " + node.view().cluster() + ", :")
                 .endsWith(", " + slots + "]");
         assertThat(client.call("Q.WRITE stock " + role + " Long 2")).isEqualTo("\"2\"");
         assertThat(client.call("q.read stock " + role + " Long 0 timeout 9000")).isEqualTo("\"2\"");
@@ -193,7 +193,7 @@ class RemoteCommandsTest {
                 Q.WRITE lock bad Long 1 | UNKNOWN_TYPE
                 Q.WRITE stock:x bad Long 1 | UNKNOWN_TYPE
                 Q.WRITE stock bad java.lang.Long 1 | UNKNOWN_MESSAGE
-                Q.WRITE stock bad Long 1 SOON | MALFORMED an option must be ID or ONCE or TIMEOUT, not 'SOON'
+                Q.WRITE stock bad Long 1 SOON | MALFORMED an option must be ID or SERIES or ONCE or TIMEOUT, not 'SOON'
                 Q.WRITE stock bad Long 1 ID a | MALFORMED the expiry is missing
                 Q.WRITE stock bad Long 1 ID a 5 | EXPIRED
                 Q.WRITE stock bad Long 1 ID a 9223372036854775807 | MALFORMED the expiry of the id is more
@@ -287,7 +287,7 @@ class RemoteCommandsTest {
         client.raw(Client.encode("Q.TAG", "1", "Q.AWAIT", "17", "1").repeat(1_024));
 
         assertThat(client.call("Q.TAG 2 Q.AWAIT 17 1")).startsWith(">[q.reply, :2, -LIMIT ");
-        assertThat(client.call("Q.TAG 3 Q.INFO")).startsWith(">[q.reply, :3, [:1, ");
+        assertThat(client.call("Q.TAG 3 Q.INFO")).startsWith(">[q.reply, :3, [:2, ");
         assertThat(server.counters().heldBytes()).isLessThan(3 << 20);
         client.close();
         await().until(() -> server.counters().heldBytes() == 0);

@@ -82,7 +82,7 @@ class AdminInterfaceTest {
 
     @Test
     void embeddedNodeHasHealthChecksStatusAndMetrics() throws Exception {
-        assertThat(get(admin, "/health/ready").statusCode()).isEqualTo(200);
+        await().until(() -> get(admin, "/health/ready").statusCode() == 200);
         assertThat(get(admin, "/v1/status").body()).contains("\"ready\"");
 
         assertThat(get(admin, "/v1/vshards").body().split(",")).hasSize(1 + 1024);

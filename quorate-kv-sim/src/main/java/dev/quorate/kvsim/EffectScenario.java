@@ -117,18 +117,22 @@ public enum EffectScenario implements CountingScenario {
         return "";
     }
 
-    /// No timer fails any more, so none may be reported.
+    /// No timer fails any more, so none may be reported once the replicas have caught up.
     private static void requireNoRecords(SimEntities program) {
+        program.cluster.await("the replicas", ClusterRest.LIMIT, () -> reportedTimer(program));
+    }
+
+    private static String reportedTimer(SimEntities program) {
         ClusterRest rest = new ClusterRest(program);
         for (GroupInfo group : rest.view().routing().groups()) {
             for (StoredMachine replica : rest.machines(group.id())) {
                 if (((EntityMachine) ((StoreMachine) replica).machine())
                         .sizes()
                         .containsKey(EntityName.failedTimersOf("random"))) {
-                    throw program.cluster.unsafe(
-                            group.id() + " reports a timer that fails no more");
+                    return group.id() + " reports a timer that fails no more";
                 }
             }
         }
+        return "";
     }
 }

@@ -34,6 +34,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -46,8 +47,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -57,8 +60,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 /// Three applications form a cluster from their properties, and a fourth one is their client.
 class StarterTest {
-    private static final String INTEGRATION =
-            "org.springframework.boot.autoconfigure.integration.IntegrationAutoConfiguration";
+
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final List<ConfigurableApplicationContext> NODES = new ArrayList<>();
 
@@ -105,9 +107,20 @@ class StarterTest {
         return new SpringApplicationBuilder(application)
                 .bannerMode(Banner.Mode.OFF)
                 .registerShutdownHook(false)
-                .properties("spring.autoconfigure.exclude=" + INTEGRATION)
+                .properties("spring.autoconfigure.exclude=" + excluded())
                 .properties(properties)
                 .run();
+    }
+
+    /// The starter is compiled against the health classes of Spring Boot 4, which must stay
+    /// inactive in version 3.
+    private static String excluded() {
+        boolean isBoot3 = SpringBootVersion.getVersion().startsWith("3");
+        return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+                .filter(name ->
+                        name.endsWith(".IntegrationAutoConfiguration")
+                                || (isBoot3 && name.startsWith("org.springframework.boot.health.")))
+                .collect(Collectors.joining(","));
     }
 
     private static ConfigurableApplicationContext newClient() {

@@ -77,8 +77,8 @@ class BackupJobsTest {
         String description = Files.readString(properties);
         Files.writeString(properties, "\uFEFF" + description.replace("\n", "\r\n"));
         assertThat(files.verified().keys()).as("saved by an editor").isEqualTo(50);
-        Files.writeString(properties, description.replace("format=5", "format=9"));
-        assertThatThrownBy(files::verified).hasMessageContaining("this build reads formats 2 to 5");
+        Files.writeString(properties, description.replace("format=6", "format=9"));
+        assertThatThrownBy(files::verified).hasMessageContaining("this build reads formats 2 to 6");
         Files.writeString(properties, description.replace("micros=1", "micros=3"));
         assertThatThrownBy(files::verified)
                 .hasMessageContaining(properties + " is missing or damaged");

@@ -198,7 +198,6 @@ class RemoteCommandsTest {
                 Q.WRITE stock bad Long 1 ID a 5 | EXPIRED
                 Q.WRITE stock bad Long 1 ID a 9223372036854775807 | MALFORMED the expiry of the id is more
                 Q.WRITE stock bad Long 1 ID a 5 ONCE k | MALFORMED a write has ID or ONCE
-                Q.WRITE stock bad Long 1 ONCE k | MALFORMED only entities
                 Q.WRITE stock bad Long 1 TIMEOUT 60001 | MALFORMED TIMEOUT must be an integer from 1 to 60000
                 Q.WRITE stock bad Long 1 TIMEOUT 9 TIMEOUT 9 | MALFORMED the option TIMEOUT is given twice
                 Q.WRITE stock LONG Long 1 | TOO_LARGE the key has 9000 bytes

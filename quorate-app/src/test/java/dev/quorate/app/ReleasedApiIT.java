@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -58,6 +59,10 @@ class ReleasedApiIT {
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.setNoAnnotations(true);
+        // an optional dependency of the client, which the program does not have
+        options.getIgnoreMissingClasses()
+                .setIgnoreMissingClassRegularExpression(
+                        List.of(Pattern.compile("tools\\.jackson\\..*")));
         options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
         options.setOldClassPath(release.classPath().stream().map(Path::toString).toList());
         options.setNewClassPath(currentJars().stream().map(Path::toString).toList());

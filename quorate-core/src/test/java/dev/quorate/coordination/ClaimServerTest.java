@@ -310,4 +310,17 @@ class ClaimServerTest {
         assertThat(one.call(new ClaimRequest.Open(MINUTE))).isEqualTo(ClaimServer.unsupported(4));
         assertThat(one.entries).isZero();
     }
+
+    /// Rule C11: otherwise a listener would go back to a former leader.
+    @Test
+    void aNodeThatLagsGivesNoOlderQueueToAClientThatFollowsIt() {
+        long session = one.open();
+        two.frozen = nodes.view();
+        one.done(claim(session, 1, MINUTE));
+        ClaimReply.Queue seen =
+                (ClaimReply.Queue) one.call(new ClaimRequest.Members("lock", "report", 0, MINUTE));
+
+        assertThat(two.call(new ClaimRequest.Members("lock", "report", seen.version(), MINUTE)))
+                .isInstanceOf(ClaimReply.Unavailable.class);
+    }
 }

@@ -21,8 +21,12 @@ public interface CallFailure {
     }
 
     /// Whether this call may have changed something, or may still do so.
-    boolean mayBeApplied();
+    default boolean mayBeApplied() {
+        return true;
+    }
 
     /// Whether to repeat the call.
-    Retry retry();
+    default Retry retry() {
+        return Retry.NEVER;
+    }
 }

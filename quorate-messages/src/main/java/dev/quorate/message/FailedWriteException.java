@@ -15,14 +15,4 @@ public class FailedWriteException extends RuntimeException implements CallFailur
                         + " retry",
                 cause);
     }
-
-    @Override
-    public boolean mayBeApplied() {
-        return true;
-    }
-
-    @Override
-    public Retry retry() {
-        return Retry.NEVER;
-    }
 }

@@ -8,14 +8,4 @@ public final class UnreadableReplyException extends IllegalStateException implem
     public UnreadableReplyException(RuntimeException cause) {
         super("the message was executed, but " + cause.getMessage(), cause);
     }
-
-    @Override
-    public boolean mayBeApplied() {
-        return true;
-    }
-
-    @Override
-    public Retry retry() {
-        return Retry.NEVER;
-    }
 }

@@ -120,8 +120,8 @@ public final class Quorate implements Cluster, AutoCloseable {
                 new RemoteParts(
                         this,
                         client,
-                        entities.session::attempt,
-                        ResultLimits.of(config),
+                        RemoteParts.Attempts.within(
+                                ResultLimits.of(config), entities.session::attempt),
                         budget,
                         parts.groupZero(),
                         Callbacks.VIRTUAL,

@@ -218,8 +218,9 @@ public final class SteppedNode implements Cluster {
                 new RemoteParts(
                         this,
                         clientOf(machines),
-                        new Session(shards, scheduler, scheduler::randomId)::attempt,
-                        results,
+                        RemoteParts.Attempts.within(
+                                results,
+                                new Session(shards, scheduler, scheduler::randomId)::attempt),
                         budget == null ? null : new BudgetGate(budget, shards, scheduler),
                         zero,
                         turn -> scheduler.after(0, turn),

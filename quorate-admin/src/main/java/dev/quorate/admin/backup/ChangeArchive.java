@@ -399,7 +399,7 @@ final class ChangeArchive implements RunningArchive {
                 node.settings()
                         .within(Duration.ofMillis(ROUND_MILLIS))
                         .set(ArchiveSettings.READ, drained);
-            } catch (RejectedException | UnknownException _) {
+            } catch (RejectedException | UnknownException callFailure) {
                 // the next round repeats it
             }
         }

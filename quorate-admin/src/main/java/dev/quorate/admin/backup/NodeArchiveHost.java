@@ -52,7 +52,7 @@ final class NodeArchiveHost implements ArchiveHost {
     public void publish(String setting, String value) {
         try {
             node.settings().within(PUBLISH_MAX).set(setting, value);
-        } catch (RejectedException | UnknownException _) {
+        } catch (RejectedException | UnknownException callFailure) {
             // the control sees the old value, and repeats its step
         }
     }

@@ -36,7 +36,7 @@ final class ClusterMap {
     ///
     /// @throws IllegalStateException if it is malformed, or from another cluster: a retry there
     ///   would apply a write again
-    void update(RespValue info, ClientTime now) {
+    void update(RespValue info, ClientTime now, boolean isBrief) {
         String id = info.at(1).text();
         if (!cluster.isEmpty() && !cluster.equals(id)) {
             throw new IllegalStateException(
@@ -53,7 +53,7 @@ final class ClusterMap {
         protocol = Math.max(protocol, info.at(0).number());
         cluster = id;
         received = now;
-        ranges = next;
+        ranges = isBrief ? ranges : next;
         addresses = List.copyOf(all);
     }
 

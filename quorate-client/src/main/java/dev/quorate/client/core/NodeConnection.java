@@ -28,11 +28,14 @@ final class NodeConnection {
     /// When bytes last arrived, or a wait for them began.
     long heardNanos;
 
-    /// When it was opened, or last chosen for a call.
-    long usedNanos;
-
     /// Whether a probe was sent since then.
     boolean isProbed;
+
+    /// Whether its login has asked for the brief `Q.INFO`.
+    boolean isLoginBrief;
+
+    /// When it was opened, or last chosen for a call.
+    long usedNanos;
 
     /// Since when all commands ask for a retry; null if the last one did not.
     @Nullable ClientTime failingSince;
@@ -62,7 +65,19 @@ final class NodeConnection {
         }
         network.connect(id, address);
         network.send(id, RespStream.encode(hello));
-        network.send(id, RespStream.encode(List.of("Q.INFO")));
+        isLoginBrief = pool != ClientCommand.Pool.CALLS;
+        network.send(id, RespStream.encode(info(isLoginBrief)));
+    }
+
+    /// The brief form omits most of the thousand ranges of slots, which only calls need.
+    static List<String> info(boolean isBrief) {
+        return isBrief ? List.of("Q.INFO", "BRIEF") : List.of("Q.INFO");
+    }
+
+    /// Repeats the login's `Q.INFO` for a node of 0.2.0.
+    void askForFullInfo() {
+        isLoginBrief = false;
+        network.send(id, RespStream.encode(info(isLoginBrief)));
     }
 
     boolean isReady() {

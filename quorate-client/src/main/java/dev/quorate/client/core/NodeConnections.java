@@ -1,12 +1,12 @@
 package dev.quorate.client.core;
 
 import dev.quorate.client.resp.RespValue;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -258,6 +258,12 @@ final class NodeConnections {
     }
 
     private void untagged(NodeConnection connection, RespValue reply) {
+        if (reply instanceof RespValue.Failure refusal
+                && refusal.code().equals("INVALID")
+                && connection.isLoginBrief) {
+            connection.askForFullInfo();
+            return;
+        }
         if (reply instanceof RespValue.Failure failure) {
             boolean isOld = failure.message().startsWith("unknown command");
             String cause =
@@ -279,12 +285,12 @@ final class NodeConnections {
         }
         connection.countUntagged();
         if (connection.isReady()) {
-            map.update(reply, timers.now());
+            map.update(reply, timers.now(), connection.isLoginBrief);
             if (outages.remove(connection.address) != null) {
                 observer.reconnected(connection.address);
             }
             outages.keySet().retainAll(map.addresses());
-            refreshNanos = timers.nanos() + REFRESH_NANOS;
+            refreshNanos = connection.isLoginBrief ? refreshNanos : timers.nanos() + REFRESH_NANOS;
             wakeAll();
         }
     }
@@ -371,15 +377,27 @@ final class NodeConnections {
         if (staysConnected && !isConnected()) {
             var unused = choose(ClientCommand.of(ClientCommand.Kind.CONTROL, "Q.INFO"), "");
         }
-        NodeConnection any =
-                Optional.ofNullable(oldest(one -> one.isReady() && one.failingSince == null))
-                        .orElseGet(() -> oldest(NodeConnection::isReady));
-        if (any != null && timers.nanos() - refreshNanos >= 0) {
-            refreshNanos = timers.nanos() + (staysConnected ? 2 * PROBE_NANOS : REFRESH_NANOS);
-            probe(any);
+        if (timers.nanos() - refreshNanos >= 0) {
+            refresh();
         }
         wakeAll();
         planCheck();
+    }
+
+    /// Asks for the leaders; without calls, only for the nodes.
+    private void refresh() {
+        NodeConnection any =
+                open.values().stream()
+                        .filter(NodeConnection::isReady)
+                        .min(
+                                Comparator.comparing((NodeConnection one) ->
+                                                one.pool != ClientCommand.Pool.CALLS)
+                                        .thenComparing(one -> one.failingSince != null))
+                        .orElse(null);
+        if (any != null) {
+            refreshNanos = timers.nanos() + (staysConnected ? 2 * PROBE_NANOS : REFRESH_NANOS);
+            probe(any, /* wantsLeaders= */ any.pool == ClientCommand.Pool.CALLS);
+        }
     }
 
     /// Whether a connection is idle, and another one is ready.
@@ -391,12 +409,17 @@ final class NodeConnections {
 
     /// Asks for `Q.INFO`, unless that was done since the connection's last bytes.
     void probe(NodeConnection connection) {
+        probe(connection, /* wantsLeaders= */ false);
+    }
+
+    private void probe(NodeConnection connection, boolean wantsLeaders) {
         if (connection.isProbed) {
             return;
         }
         connection.isProbed = true;
+        boolean isBrief = !wantsLeaders && map.hasProtocol2();
         connection.send(
-                List.of("Q.INFO"),
+                NodeConnection.info(isBrief),
                 timers.nanos(),
                 new NodeConnection.Attempt() {
                     @Override
@@ -406,7 +429,7 @@ final class NodeConnections {
                                 untagged(connection, failure);
                             }
                         } else {
-                            map.update(reply, timers.now());
+                            map.update(reply, timers.now(), isBrief);
                         }
                     }
 

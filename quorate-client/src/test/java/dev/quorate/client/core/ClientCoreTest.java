@@ -74,8 +74,10 @@ class ClientCoreTest {
                                 words.subList(2, words.size())));
             } else if (!silent.contains(open.get(connection))) {
                 String reply =
-                        words.size() == 1
-                                ? info
+                        words.get(0).equals("Q.INFO")
+                                ? (words.size() > protocol
+                                        ? "-INVALID MALFORMED arguments\r\n"
+                                        : info)
                                 : words.size() == 2 ? hello : push(words.get(1), info);
                 automatic.add(() -> receive(connection, reply));
             }

@@ -85,6 +85,7 @@ class RemoteCommandsTest {
         assertThat(client.call("Q.INFO"))
                 .startsWith("[:2, " + node.view().cluster() + ", :")
                 .endsWith(", " + slots + "]");
+        assertThat(client.call("Q.INFO BRIEF")).endsWith(", " + slots + "]");
         assertThat(client.call("Q.WRITE stock " + role + " Long 2")).isEqualTo("\"2\"");
         assertThat(client.call("q.read stock " + role + " Long 0 timeout 9000")).isEqualTo("\"2\"");
     }
@@ -184,7 +185,8 @@ class RemoteCommandsTest {
         Client client = connect();
         String cases =
                 """
-                Q.INFO 1 | MALFORMED wrong number of arguments: Q.INFO takes 0, not 1
+                Q.INFO 1 | MALFORMED an option must be BRIEF
+                Q.DROP a b | MALFORMED wrong number of arguments: Q.DROP takes 1, not 2
                 Q.WRITE stock bad Long | MALFORMED wrong number of arguments: Q.WRITE takes at least 4
                 Q.WRITE stock bad Long 1x | MALFORMED the JSON is no message Long
                 Q.WRITE stock bad Long "\u00ff" | MALFORMED the JSON is not valid UTF-8

@@ -33,7 +33,7 @@ public final class RemoteCommands {
     /// The definitions of these commands.
     public static final List<CommandDefinition<Parser>> COMMANDS =
             List.of(
-                    define("q.info", 1, "Returns the cluster's id, log time and leaders.")
+                    define("q.info", -1, "Returns the cluster's id, log time and leaders.")
                             .runs(RemoteCommands::info),
                     define("q.write", -5, "Sends a write to an entity or a service.")
                             .runs(entities(EntityCommands::write)),
@@ -160,9 +160,15 @@ public final class RemoteCommands {
     }
 
     private Plan info(CallerRights caller, RemoteArguments arguments) {
+        boolean isBrief = arguments.hasMore() && arguments.option("BRIEF").equals("BRIEF");
+        arguments.end();
         return new Plan.Answer(
                 RemoteReplies.info(
-                        topology.get(), role, calls().logMicros().getAsLong(), cluster.version()));
+                        topology.get(),
+                        role,
+                        calls().logMicros().getAsLong(),
+                        cluster.version(),
+                        isBrief));
     }
 
     /// A valid `Q.TAG` is a [TaggedRequest], and does not get here.

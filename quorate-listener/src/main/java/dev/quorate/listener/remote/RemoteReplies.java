@@ -11,9 +11,11 @@ import dev.quorate.node.remote.RemoteEvent;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -56,10 +58,20 @@ public final class RemoteReplies {
         return reply;
     }
 
-    static Reply info(Topology topology, ListenerRole role, long logMicros, int clusterVersion) {
+    /// @param isBrief whether each leader has only its first range
+    static Reply info(
+            Topology topology,
+            ListenerRole role,
+            long logMicros,
+            int clusterVersion,
+            boolean isBrief) {
+        Set<Object> listed = new HashSet<>();
         List<Reply> slots = new ArrayList<>();
         if (role != ListenerRole.PLAIN) {
             for (Topology.Range range : topology.ranges()) {
+                if (isBrief && !listed.add(range.master().id())) {
+                    continue;
+                }
                 slots.add(
                         Reply.list(
                                 new Reply.Int(range.first()),

@@ -27,7 +27,7 @@ public final class ArchiveCheck {
     /// The changes after a backup.
     ///
     /// @param history 0 if it is not known
-    private record Followed(BackupSurvey.Base base, long history) {}
+    record Followed(BackupSurvey.Base base, long history) {}
 
     /// Makes the next check look at all files of the backups again.
     void forgetBackups() {
@@ -114,9 +114,11 @@ public final class ArchiveCheck {
         return true;
     }
 
+    /// Reads the changes after a backup to their end.
+    ///
     /// @param later the changes after a later backup, which these may join
     /// @return null if the backup is of another history
-    private static @Nullable Followed follow(
+    static @Nullable Followed follow(
             SegmentFolder folder,
             SegmentReader in,
             BackupDescription backup,

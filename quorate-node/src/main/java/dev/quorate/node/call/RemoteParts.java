@@ -27,7 +27,6 @@ public record RemoteParts(
         Cluster cluster,
         ClientNode node,
         Attempts attempts,
-        ResultLimits results,
         @Nullable BudgetGate budget,
         MetadataPort zero,
         Executor executor,
@@ -39,6 +38,27 @@ public record RemoteParts(
         /// Sends one attempt of a client that has chosen the key.
         CompletableFuture<Outcome> send(
                 SessionKey key, VShardId vshard, Bytes command, Duration limit);
+
+        /// The room for their results.
+        default ResultLimits limits() {
+            return ResultLimits.NONE;
+        }
+
+        /// Attempts whose results have limited room.
+        static Attempts within(ResultLimits room, Attempts sender) {
+            return new Attempts() {
+                @Override
+                public CompletableFuture<Outcome> send(
+                        SessionKey key, VShardId vshard, Bytes command, Duration limit) {
+                    return sender.send(key, vshard, command, limit);
+                }
+
+                @Override
+                public ResultLimits limits() {
+                    return room;
+                }
+            };
+        }
     }
 
     /// The node's sequences.

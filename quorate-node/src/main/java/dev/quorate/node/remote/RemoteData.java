@@ -67,7 +67,7 @@ public final class RemoteData {
         attempts = parts.attempts();
         budget = parts.budget();
         logMicros = parts.zero()::nowMicros;
-        shares = new ResultShares(parts.results(), parts.zero()::view, logMicros);
+        shares = new ResultShares(attempts.limits(), parts.zero()::view, logMicros);
         transactions = new RemoteTransactions(node, parts.procedures(), parts.owner(), shares);
     }
 

@@ -178,4 +178,33 @@ class SegmentFolderTest {
         assertThat(survey.backups()).isEmpty();
         assertThat(survey.damaged()).singleElement().asString().contains("20260105-030000");
     }
+
+    /// Rule A10: otherwise the loss of the last segments would look like the end of the archive.
+    @Test
+    void anArchiveThatEndsBeforeItsKnownHeadIsDamaged() throws IOException {
+        BackupDescription backup =
+                new BackupDescription(
+                        5, "id", "cluster", 0, 20, "20", "", "", true, 0, new TreeMap<>());
+
+        assertThat(
+                        ArchiveCheck.follow(
+                                        segments,
+                                        SegmentReader.after(backup, segments),
+                                        backup,
+                                        null,
+                                        60)
+                                .base()
+                                .end())
+                .isEqualTo(BackupSurvey.End.HEAD);
+        assertThat(
+                        ArchiveCheck.follow(
+                                        segments,
+                                        SegmentReader.after(backup, segments),
+                                        backup,
+                                        null,
+                                        70)
+                                .base()
+                                .end())
+                .isEqualTo(BackupSurvey.End.DAMAGE);
+    }
 }

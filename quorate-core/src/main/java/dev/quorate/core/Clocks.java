@@ -55,6 +55,9 @@ final class Clocks {
     private long doubtMicros;
     private boolean changed;
 
+    /// The wall clock has jumped ahead, and no peer has answered since. So it does after a suspend.
+    private boolean hasJumpedAhead;
+
     Clocks(NodeId self, long heartbeatNanos, Moment now, Turn turn) {
         this.self = self;
         this.turn = turn;
@@ -83,6 +86,12 @@ final class Clocks {
         return estimate;
     }
 
+    /// Whether peers have confirmed the corrected clock since the start, and since its last jump
+    /// ahead. Otherwise log time may be behind.
+    boolean isConfirmed() {
+        return estimate.known() && !hasJumpedAhead;
+    }
+
     /// The correction if the later of two middle clocks is right. Log time jumps there when a
     /// further node confirms that clock.
     long latestCorrectionMicros() {
@@ -97,6 +106,7 @@ final class Clocks {
         last = now;
         if (differs(outran)) {
             samples.clear();
+            hasJumpedAhead |= outran > 0;
             jumpedNanos = now.nanos();
             nextNanos = now.nanos();
             // after a long pause, a fast monotonic clock looks like a wall clock that was set back
@@ -162,6 +172,15 @@ final class Clocks {
         }
         long offset = answered.wallMicros() + tookMicros / 2 - now.wallMicros();
         samples.put(from, new Sample(answered.askedNanos(), now.nanos(), offset));
+        // writes wait meanwhile, and the other peers may be down
+        if (hasJumpedAhead && estimate.known()) {
+            if (!differs(offset - estimate.correctionMicros())) {
+                hasJumpedAhead = false;
+            } else if (!differs(offset)) {
+                hasJumpedAhead = false;
+                publish(RaftInput.Clock.RIGHT);
+            }
+        }
         for (NodeId peer : peers) {
             Sample sample = samples.get(peer);
             if (sample == null || sample.askedNanos() != askedNanos) {
@@ -181,10 +200,12 @@ final class Clocks {
             // equally wrong
             if (!estimate.known()
                     && samples.values().stream().anyMatch(one -> !differs(one.offsetMicros()))) {
+                hasJumpedAhead = false;
                 publish(RaftInput.Clock.RIGHT);
             }
             return;
         }
+        hasJumpedAhead = false;
         long[] offsets = sortedOffsets();
         long middle = offsets[(known - 1) / 2];
         long doubt = offsets[known / 2] - middle;

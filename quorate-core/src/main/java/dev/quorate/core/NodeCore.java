@@ -64,7 +64,7 @@ public final class NodeCore {
     private final OperatorRequests operators;
     private final NodeTransactions transactions;
     private final Clocks clocks;
-    private boolean wasClockKnown;
+
     private final LogMemory memory;
     private final DiskReserve reserve;
     private @Nullable String failed;
@@ -292,10 +292,10 @@ public final class NodeCore {
         RaftInput.Clock changed = clocks.takeChange();
         if (changed != null) {
             registry.clock(changed);
-            if (changed.known() && !wasClockKnown) {
-                wasClockKnown = true;
-                requests.clockKnown();
-            }
+        }
+        if (clocks.isConfirmed() != turn.isClockConfirmed()) {
+            turn.clockConfirmed(clocks.isConfirmed());
+            requests.clockChanged();
         }
     }
 

@@ -378,8 +378,8 @@ final class Request {
     /// Why no leader could take it.
     ///
     /// @param here this node's replica of the group; null if there is none
-    String whyParked(@Nullable NodeId leader, @Nullable GroupReplica here) {
-        if (here != null && here.raft().isLeader() && awaitsClock(here)) {
+    String whyParked(@Nullable NodeId leader, @Nullable GroupReplica here, Turn turn) {
+        if (here != null && here.raft().isLeader() && awaitsClock(here, turn)) {
             return "the leader of "
                     + group()
                     + " has not compared its clock with another node's yet";
@@ -394,9 +394,9 @@ final class Request {
 
     /// Whether the leader would date it before it was sent (rule R14). The only replica of a group
     /// may have no node to compare its clock with.
-    boolean awaitsClock(GroupReplica leader) {
+    boolean awaitsClock(GroupReplica leader, Turn turn) {
         return kind().isWrite()
-                && !leader.raft().clockIsKnown()
+                && !turn.isClockConfirmed()
                 && (origin() != null || clientId() > OwnAnswers.ID_MAX)
                 && leader.raft().configuration().voters().size() > 1;
     }

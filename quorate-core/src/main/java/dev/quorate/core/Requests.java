@@ -220,7 +220,7 @@ final class Requests {
                             group.id(), LogPosition.ZERO, 0, Outcome.Served.LOCAL, status));
         } else if (request.kind() == Kind.READ) {
             group.read(request);
-        } else if (!group.raft().takesProposals() || request.awaitsClock(group)) {
+        } else if (!group.raft().takesProposals() || request.awaitsClock(group, turn)) {
             request.parked(turn.now().nanos());
         } else {
             String shortage =
@@ -512,8 +512,8 @@ final class Requests {
         });
     }
 
-    /// This node's clock was compared with others: the writes that have waited for that continue.
-    void clockKnown() {
+    /// This node's clock may be confirmed now: the writes that have waited for that continue.
+    void clockChanged() {
         table.forEach(request -> {
             if (request.stage() == Stage.PARKED && request.kind().isWrite()) {
                 reroutes.add(request);
@@ -620,7 +620,8 @@ final class Requests {
     private String parkedReason(Request request) {
         return explained(
                 request,
-                request.whyParked(leaderOf(request.group()), directory.hosted(request.group())));
+                request.whyParked(
+                        leaderOf(request.group()), directory.hosted(request.group()), turn));
     }
 
     private String explained(Request request, String sentence) {

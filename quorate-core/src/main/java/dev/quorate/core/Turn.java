@@ -16,6 +16,7 @@ final class Turn {
     private final LoadReports loads = new LoadReports();
     private Moment now = new Moment(0, 0);
     private long correctionMicros;
+    private boolean isClockConfirmed;
     private NodeEffects out = NOWHERE;
     private boolean emitting;
     private boolean sent;
@@ -40,6 +41,15 @@ final class Turn {
     /// Sets the correction of the wall clock (rule R14).
     void correction(long micros) {
         correctionMicros = micros;
+    }
+
+    void clockConfirmed(boolean isConfirmed) {
+        isClockConfirmed = isConfirmed;
+    }
+
+    /// See [Clocks#isConfirmed].
+    boolean isClockConfirmed() {
+        return isClockConfirmed;
     }
 
     /// The later of the wall clock and the corrected time, so that no data seems fresher than it

@@ -172,11 +172,6 @@ public final class Raft {
         return replica.role() instanceof Leader leader && leader.handover() == null;
     }
 
-    /// Whether log time follows this node's clock, which was compared with others.
-    public boolean clockIsKnown() {
-        return replica.clockIsKnown();
-    }
-
     /// Whether the group has removed this replica.
     public boolean isRemoved() {
         return replica.removed();

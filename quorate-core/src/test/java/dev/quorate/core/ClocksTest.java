@@ -94,6 +94,21 @@ class ClocksTest {
         }
     }
 
+    /// A suspend stops the monotonic clock, so the wall clock seems to jump.
+    @Test
+    void afterAJumpAheadOnePeerConfirmsEitherClock() {
+        assertThat(ask(3, 0L, 0L)).isEqualTo(Clock.RIGHT);
+        wallMicros += HOUR_MICROS;
+        assertThat(ask(3).correctionMicros()).isEqualTo(-HOUR_MICROS);
+        assertThat(clocks.isConfirmed()).isFalse();
+        assertThat(ask(3, 0L)).isEqualTo(Clock.RIGHT);
+        assertThat(clocks.isConfirmed()).isTrue();
+
+        wallMicros += HOUR_MICROS;
+        assertThat(ask(3, -HOUR_MICROS).correctionMicros()).isEqualTo(-HOUR_MICROS);
+        assertThat(clocks.isConfirmed()).isTrue();
+    }
+
     @Test
     void theMedianClockIsRight() {
         assertThat(ask(3, 0L, HOUR_MICROS)).isEqualTo(new Clock(0, List.of(N3)));

@@ -35,6 +35,19 @@ final class ClusterRest {
         cluster.await("the cluster to come to rest", LIMIT, this::unfinished);
     }
 
+    /// Waits until each node knows that its links are up. Before that, its replies are delayed.
+    void awaitLinks() {
+        cluster.await(
+                "all links",
+                LIMIT,
+                () -> program.nodes().stream().allMatch(this::hasAllLinks) ? "" : "one is down");
+    }
+
+    boolean hasAllLinks(NodeId node) {
+        return program.nodes().stream()
+                .allMatch(peer -> peer.equals(node) || cluster.hasLink(node, peer));
+    }
+
     MetadataView view() {
         return Objects.requireNonNull(cluster.view());
     }

@@ -36,10 +36,7 @@ final class DisjointKeys extends PlainPortStore {
 
     @Override
     void run() {
-        cluster.await(
-                "all links",
-                ClusterRest.LIMIT,
-                () -> nodes().stream().allMatch(this::hasLinks) ? "" : "one is not up");
+
         isRunning = true;
         for (int i = 0; i < CLIENTS; i++) {
             write(connect(nodes().get(i % nodes().size())));
@@ -59,10 +56,6 @@ final class DisjointKeys extends PlainPortStore {
         }
         reader.send();
         new ClusterRest(this).await();
-    }
-
-    private boolean hasLinks(NodeId from) {
-        return nodes().stream().allMatch(to -> to.equals(from) || cluster.hasLink(from, to));
     }
 
     /// Each call creates a list in both slots, and the next one follows its reply.

@@ -115,7 +115,6 @@ final class FullDisks extends PlainPortStore {
     @Override
     void run() {
         count(story.name());
-        await("all links", ClusterRest.LIMIT, () -> nodes().stream().allMatch(this::hasAllLinks));
         cluster.simulation().run(Duration.ofNanos(2 * LINK_NANOS));
         // of four nodes, one that lacks a group
         NodeId odd =
@@ -372,10 +371,6 @@ final class FullDisks extends PlainPortStore {
                 .noneMatch(problem -> problem.kind() == Problem.Kind.DISK_FULL)) {
             throw cluster.unsafe("no problem names the full disk of " + node);
         }
-    }
-
-    private boolean hasAllLinks(NodeId node) {
-        return nodes().stream().allMatch(peer -> peer.equals(node) || cluster.hasLink(node, peer));
     }
 
     private List<GroupId> groupsOn(NodeId node) {

@@ -140,10 +140,7 @@ public enum GrayScenario implements CountingScenario {
         void requireListed(Problem.Kind kind, NodeId victim) {
             problems.lists()
                     .forEach((node, list) -> {
-                        boolean seesAll =
-                                store.nodes().stream()
-                                        .allMatch(other ->
-                                                other.equals(node) || cluster.hasLink(node, other));
+                        boolean seesAll = new ClusterRest(store).hasAllLinks(node);
                         require(
                                 !seesAll
                                         || list.stream()

@@ -78,7 +78,6 @@ final class GreedyClients extends PlainPortStore {
     void run() {
         ClusterRest rest = new ClusterRest(this);
 
-        cluster.await("links", ClusterRest.LIMIT, () -> areLinked() ? "" : "one is down");
         counter = remoteKey("counter");
         PlainClient reader = connect(NODE);
         PlainClient writer = connect(NODE);
@@ -106,16 +105,6 @@ final class GreedyClients extends PlainPortStore {
             }
             count(greed.name().toLowerCase(Locale.ROOT));
         }
-    }
-
-    /// Every pair counts: the home of a transaction releases its locks in other nodes' groups.
-    private boolean areLinked() {
-        for (NodeId from : nodes()) {
-            if (!nodes().stream().allMatch(to -> to.equals(from) || cluster.hasLink(from, to))) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /// Starts the greedy client, and returns the action that lets it end.

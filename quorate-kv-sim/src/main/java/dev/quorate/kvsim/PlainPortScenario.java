@@ -63,7 +63,9 @@ public enum PlainPortScenario implements CountingScenario {
                 "the store",
                 () -> {
                     cluster.simulation().heal();
-                    new ClusterRest(store).await();
+                    ClusterRest rest = new ClusterRest(store);
+                    rest.await();
+                    rest.awaitLinks();
                     store.run();
                 });
     }

@@ -72,6 +72,41 @@ class S3StoreIT {
         }
     }
 
+    /// Consoles create an object with the name of a folder, which servers list in two ways.
+    @Test
+    void theMarkerOfAFolderIsNotListed() throws Exception {
+        Properties before = (Properties) System.getProperties().clone();
+        byte[] page =
+                """
+                <ListBucketResult>
+                  <Contents><Key>prefix/</Key><Size>0</Size>%1$s</Contents>
+                  <Contents><Key>prefix/one</Key><Size>1</Size>%1$s</Contents>
+                  <CommonPrefixes><Prefix>prefix/</Prefix></CommonPrefixes>
+                  <CommonPrefixes><Prefix>prefix/two/</Prefix></CommonPrefixes>
+                </ListBucketResult>"""
+                        .formatted("<LastModified>2026-01-05T03:00:00Z</LastModified>")
+                        .getBytes(UTF_8);
+        HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext(
+                "/",
+                exchange -> {
+                    exchange.sendResponseHeaders(200, page.length);
+                    exchange.getResponseBody().write(page);
+                    exchange.close();
+                });
+        server.start();
+        try {
+            LocalS3.configure("http://127.0.0.1:" + server.getAddress().getPort());
+            assertThat(LocalS3.open("prefix").list())
+                    .extracting(ObjectStore.Listed::name)
+                    .containsExactly("one", "two");
+        } finally {
+            server.stop(0);
+            System.setProperties(before);
+        }
+    }
+
     @Test
     void throttlingIsRetriedAndErrorsRepeatNoCredentials() throws Exception {
         Properties before = (Properties) System.getProperties().clone();

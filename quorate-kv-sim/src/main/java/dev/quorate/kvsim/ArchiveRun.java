@@ -281,7 +281,11 @@ final class ArchiveRun {
         cluster.await(
                 "the end of all transfers",
                 ClusterRest.LIMIT,
-                () -> rest.unfinished().isEmpty() ? rest.locks() : rest.unfinished());
+                () -> {
+                    // a merged group remains until its changes are archived
+                    bucket.isDown &= rest.view().vshardMoves().merges().isEmpty();
+                    return rest.unfinished().isEmpty() ? rest.locks() : rest.unfinished();
+                });
         Map<String, Long> balances = new TreeMap<>();
         CommandMix.VSHARDS.forEach(vshard ->
                 balances.putAll(SimBank.balances(rest.owners(vshard).getFirst(), vshard)));

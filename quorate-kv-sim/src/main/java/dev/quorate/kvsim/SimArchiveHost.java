@@ -163,7 +163,7 @@ final class SimArchiveHost implements ArchiveHost {
 
     private void write(TargetAddress target, boolean isOfClone) throws IOException {
         BackupCatalog catalog =
-                open(target).through(new RequestRetries(process, run.timing.patience())::around);
+                open(target).through(new RequestRetries(process, run.timing.retryLimit())::around);
         BackupDrafts drafts = drafts(catalog);
         new LocationClaim(catalog, run.bank.cluster.id()).take(drafts, process, run.timing);
         drafts.deleteAbandoned();

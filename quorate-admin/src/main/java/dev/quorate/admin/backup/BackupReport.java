@@ -41,7 +41,7 @@ public record BackupReport(
                             .through(
                                     new RequestRetries(
                                                     Scheduler.system(),
-                                                    ArchiveTiming.DEFAULT.patience())
+                                                    ArchiveTiming.DEFAULT.retryLimit())
                                             ::around);
             report.addIncomplete(directory);
             List<String> damaged = new ArrayList<>();

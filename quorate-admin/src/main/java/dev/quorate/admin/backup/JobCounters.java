@@ -21,7 +21,7 @@ final class JobCounters {
     private volatile RequestRetries retries = newRetries();
 
     private static RequestRetries newRetries() {
-        return new RequestRetries(Scheduler.system(), ArchiveTiming.DEFAULT.patience());
+        return new RequestRetries(Scheduler.system(), ArchiveTiming.DEFAULT.retryLimit());
     }
 
     /// Another job begins.

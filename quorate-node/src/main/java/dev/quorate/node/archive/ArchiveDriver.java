@@ -267,7 +267,7 @@ public final class ArchiveDriver implements AutoCloseable {
                 segment.with(new ArchiveSegment.Overflow(host.scheduler().randomId(), List.of()));
         SegmentParts parts =
                 catalog()
-                        .through(new RequestRetries(host.scheduler(), timing.patience())::around)
+                        .through(new RequestRetries(host.scheduler(), timing.retryLimit())::around)
                         .segments()
                         .parts();
         List<Integer> checksums = new ArrayList<>();

@@ -34,7 +34,7 @@ public record ArchiveTiming(
                     Duration.ofMinutes(10));
 
     /// How long one request of a backup or restore may keep failing.
-    public Duration patience() {
+    public Duration retryLimit() {
         return retry.multipliedBy(5);
     }
 

@@ -143,7 +143,7 @@ public final class BackupDriver implements AutoCloseable {
         BackupVerification.State state = BackupVerification.State.INTACT;
         String found = "";
         try {
-            RequestRetries retries = new RequestRetries(host.scheduler(), timing.patience());
+            RequestRetries retries = new RequestRetries(host.scheduler(), timing.retryLimit());
             var _ =
                     new StoredBackup(
                                     retries.around(newest.backup().files()), newest.backup().keys())

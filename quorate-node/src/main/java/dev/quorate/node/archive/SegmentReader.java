@@ -34,6 +34,10 @@ public final class SegmentReader {
     private ArchiveSegment.@Nullable Header last;
 
     private @Nullable SegmentName lastName;
+
+    /// That segment, for a reader that returns its changes: it may be deleted meanwhile.
+    private @Nullable ArchiveSegment returned;
+
     private long history;
     private @Nullable BackupDescription backup;
     private boolean isConfirmed = true;
@@ -152,7 +156,8 @@ public final class SegmentReader {
                 names.remove(name);
                 last = found.header();
                 lastName = name;
-                history = last.history();
+        returned = source instanceof Stored ? found : null;
+        history = last.history();
             }
         } catch (BackupFailed _) {
             // its changes are not needed
@@ -246,7 +251,10 @@ public final class SegmentReader {
     /// time that both cover, as far as that still exists.
     private boolean isConfirmedBy(SegmentName other, ArchiveSegment.Header next)
             throws IOException {
-        ArchiveSegment first = folder.read(Objects.requireNonNull(lastName), mayBePlain);
+        ArchiveSegment first =
+                returned != null
+                        ? returned
+                        : folder.read(Objects.requireNonNull(lastName), mayBePlain);
         ArchiveSegment second = folder.read(other, mayBePlain);
         if (second == null
                 || (second.header().untilMicros() == next.afterMicros()
@@ -355,6 +363,7 @@ public final class SegmentReader {
         long afterMicros = micros;
         last = found.header();
         lastName = name;
+        returned = source instanceof Stored ? found : null;
         history = last.history();
         micros = last.untilMicros();
         names.headSet(SegmentName.after(micros), false).removeIf(one -> !one.covers(micros));

@@ -81,6 +81,35 @@ class SegmentFolderTest {
         assertThat(timesAfter(36)).containsExactly(45L, 55L);
     }
 
+    private static ArchiveSegment linked(long afterMicros, long previous, String value) {
+        List<LogAnchor> anchors = List.of(new LogAnchor(new GroupId(1), value.length(), 1));
+        ArchiveSegment.Link link = new ArchiveSegment.Link("c", previous, afterMicros, anchors);
+        return new ArchiveSegment(
+                new ArchiveSegment.Header(
+                        afterMicros, afterMicros + 10, "id", "", 1, 1, List.of(), link),
+                List.of(),
+                List.of(new RowChange(afterMicros + 5, ROW, Bytes.utf8(value))));
+    }
+
+    /// Rule A7: otherwise a feed would continue after changes that the cluster never had.
+    @Test
+    void aSegmentOfACloneIsNoticedAfterItWasDeleted() throws IOException {
+        ArchiveSegment own = linked(60, 0, "own");
+        assertThat(segments.append(linked(60, 0, "of a clone"))).isTrue();
+        SegmentReader in = new SegmentReader(segments, 60, false);
+        assertThat(in.next()).isNotNull();
+
+        segments.delete(SegmentName.after(60));
+        assertThat(
+                        segments.create(
+                                new SegmentName(50, 70),
+                                ArchiveSegment.join(List.of(segment(50, 1), own))))
+                .isTrue();
+        assertThat(segments.append(linked(70, own.header().id(), "next"))).isTrue();
+
+        assertThatThrownBy(in::next).hasMessageContaining("by a copy of this one");
+    }
+
     @Test
     void theHeadOutlivesTheRetention() throws IOException {
         new BackupRetention(catalog, drafts)

@@ -83,7 +83,8 @@ class S3StoreIT {
                   <Contents><Key>prefix/one</Key><Size>1</Size>%1$s</Contents>
                   <CommonPrefixes><Prefix>prefix/</Prefix></CommonPrefixes>
                   <CommonPrefixes><Prefix>prefix/two/</Prefix></CommonPrefixes>
-                </ListBucketResult>"""
+                </ListBucketResult>\
+                """
                         .formatted("<LastModified>2026-01-05T03:00:00Z</LastModified>")
                         .getBytes(UTF_8);
         HttpServer server =

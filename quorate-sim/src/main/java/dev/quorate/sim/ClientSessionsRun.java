@@ -7,6 +7,7 @@ import dev.quorate.metadata.ClientTable;
 import dev.quorate.metadata.CommittedEntry;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.node.remote.RemoteCaller;
 import dev.quorate.node.remote.RemoteCoordination;
@@ -16,6 +17,7 @@ import dev.quorate.sim.workload.SessionCheck;
 import dev.quorate.sim.workload.SessionHolder;
 import dev.quorate.sim.workload.SessionNodes;
 import dev.quorate.sim.world.World;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -125,7 +127,9 @@ final class ClientSessionsRun implements RegisterApplication {
 
     private String leftovers() {
         ClientTable table = check.table();
-        return table.equals(ClientTable.EMPTY.withLastSession(table.lastSession()))
+        return table.sessions().isEmpty()
+                        && table.claims().isEmpty()
+                        && table.holds().isEmpty()
                         && table.usage().equals(ClientTable.EMPTY.usage())
                 ? ""
                 : table.sessions() + " " + table.holds() + " " + table.usage();
@@ -202,8 +206,37 @@ final class ClientSessionsRun implements RegisterApplication {
             }
         }
         simulation.run(Duration.ofSeconds(1));
+        if (ClusterFeature.CLIENT_PROTOCOL_2.isIn(simulation.newestView().version())) {
+            reuseRoom(greedy);
+        }
         result(retried(() -> node.close(greedy, session).thenApply(_ -> true)));
         return simulation;
+    }
+
+    /// Rule C9: the records of ended locks take several times the room that a user has left. No
+    /// lock may be refused, and a late copy of the first request must not take its lock again.
+    private void reuseRoom(RemoteCaller user) {
+        String padding = "h".repeat(RegistryKey.TEXT_LENGTH_MAX - 3);
+        long firstMicros = simulation.newestView().stampMicros();
+        for (int number = 0; number < 300; number++) {
+            String name = "timed " + number;
+            String holder = padding + number;
+            RemoteCoordination node = servers.of(random.pick(nodes));
+            if (result(retried(() -> node.hold(user, name, holder, DEFAULT_LIFETIME))).isEmpty()) {
+                throw cluster.unsafe("the free lock " + name + " is refused");
+            }
+            result(retried(() -> node.keep(user, name, holder, 1, Duration.ZERO)));
+            // the nodes' clocks differ, and a request from before a forgotten end is refused
+            simulation.run(Duration.ofMillis(20));
+        }
+        cluster.propose(
+                random.pick(nodes),
+                new ClientChange.Hold(
+                        "greedy", "timed 0", padding + 0, 0, 60_000_000, firstMicros));
+        simulation.run(Duration.ofSeconds(1));
+        if (check.table().hold("timed 0", padding + 0) != null) {
+            throw cluster.unsafe("a lock that has ended has a record: it was kept, or taken again");
+        }
     }
 
     /// Passes a lock between random nodes.

@@ -156,8 +156,8 @@ public final class SegmentReader {
                 names.remove(name);
                 last = found.header();
                 lastName = name;
-        returned = source instanceof Stored ? found : null;
-        history = last.history();
+                returned = source instanceof Stored ? found : null;
+                history = last.history();
             }
         } catch (BackupFailed _) {
             // its changes are not needed

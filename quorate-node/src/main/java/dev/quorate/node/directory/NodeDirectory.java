@@ -224,7 +224,8 @@ public final class NodeDirectory {
         throw new StartRefused(
                 root
                         + " belongs to no cluster: it has neither a catalog nor a founding ticket;"
-                        + " create one with `quorate init`, `quorate join` or `quorate dev`");
+                        + " create one with `quorate init`, `quorate join` or `quorate dev`, or"
+                        + " name the cluster's nodes in the builder or in quorate.node.cluster");
     }
 
     private StartDecision joins() {

@@ -2,6 +2,8 @@ package dev.quorate.check;
 
 import dev.quorate.types.VShardId;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,7 @@ public record Digests(SortedMap<Subject, Long> sums) {
 
     /// Collects hashes.
     public static final class Sum {
-        private final SortedMap<Subject, Long> sums = new TreeMap<>();
+        private final Map<Subject, long[]> sums = new HashMap<>();
 
         // consecutive hashes for one subject, which are not in the map yet
         private @Nullable Aspect lastAspect;
@@ -53,7 +55,8 @@ public record Digests(SortedMap<Subject, Long> sums) {
 
         private void mergeLast() {
             if (lastAspect != null) {
-                sums.merge(new Subject(lastAspect, lastVShard), lastSum, Long::sum);
+                sums.computeIfAbsent(new Subject(lastAspect, lastVShard), _ -> new long[1])[0] +=
+                        lastSum;
             }
             lastSum = 0;
         }
@@ -61,7 +64,9 @@ public record Digests(SortedMap<Subject, Long> sums) {
         /// The digests so far.
         public Digests digests() {
             mergeLast();
-            return new Digests(sums);
+            SortedMap<Subject, Long> sorted = new TreeMap<>();
+            sums.forEach((subject, sum) -> sorted.put(subject, sum[0]));
+            return new Digests(sorted);
         }
     }
 }

@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /// The results of session writes that a group keeps (rule R20).
@@ -77,16 +76,14 @@ public final class SessionTable {
     /// The rows that share a budget.
     private static final class Pool {
         // also has rows that have left with their vShard
-        final PriorityQueue<Row> expiring = new PriorityQueue<>(BY_EXPIRY);
+        final ExpiryQueue<Row> expiring = new ExpiryQueue<>(row -> row.notAfterMicros, BY_EXPIRY);
         final SeriesIndex series = new SeriesIndex();
         int count;
         long bytes;
         long lastExpiryMicros;
 
         long firstExpiryMicros() {
-            return Math.min(
-                    series.firstExpiryMicros(),
-                    expiring.isEmpty() ? Long.MAX_VALUE : expiring.element().notAfterMicros);
+            return Math.min(series.firstExpiryMicros(), expiring.firstMicros());
         }
 
         /// Takes the key that expires first; there must be one.

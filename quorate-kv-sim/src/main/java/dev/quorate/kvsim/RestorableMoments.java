@@ -88,11 +88,20 @@ final class RestorableMoments {
         return read(catalog -> {
             SegmentReader in = SegmentReader.after(descriptionOf(base), catalog.segments());
             try {
-                var _ = in.confirm();
+                while (!in.isConfirmed()) {
+                    ArchiveSegment next = in.next();
+                    if (next == null) {
+                        return false;
+                    }
+                    // a segment without its parts is damaged, and confirms nothing
+                    for (int part = 0; part < next.overflow().parts(); part++) {
+                        var _ = catalog.segments().parts().read(next, part);
+                    }
+                }
+                return true;
             } catch (BackupFailed _) {
-                // the replay meets it too, if that matters
+                return false;
             }
-            return in.isConfirmed();
         });
     }
 

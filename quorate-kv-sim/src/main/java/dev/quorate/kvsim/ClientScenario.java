@@ -1,6 +1,7 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.entities.Entities;
+import dev.quorate.metadata.GroupInfo;
 import dev.quorate.node.call.ResultLimits;
 import dev.quorate.raft.RaftConfig;
 import dev.quorate.service.Services;
@@ -172,6 +173,17 @@ public enum ClientScenario implements CountingScenario {
 
         private void restartNodes() {
             for (NodeId node : program.nodes()) {
+                // as `safe-to-stop` does: a group that was split off meanwhile lacks a voter
+                cluster.await(
+                        "three voters in each group",
+                        ClusterRest.LIMIT,
+                        () ->
+                                new ClusterRest(program)
+                                        .view().routing().groups().stream()
+                                                .filter(group -> group.voters().size() < 3)
+                                                .map(GroupInfo::toString)
+                                                .findFirst()
+                                                .orElse(""));
                 cluster.simulation().crash(node);
                 cluster.simulation().run(Duration.ofMillis(random.nextLong(5_000)));
                 cluster.simulation().restart(node);

@@ -16,6 +16,7 @@ public final class TimedHolder {
     private final String id;
     private @Nullable RetriedCall request;
     private long lastNumber;
+    private long longestMillis;
 
     TimedHolder(ClientCore core, String name) {
         this.core = core;
@@ -25,6 +26,7 @@ public final class TimedHolder {
 
     /// Asks for the lock. The reply is its token, or nil.
     public void take(long millis, long limitNanos, Consumer<CallEnd> listener) {
+        longestMillis = millis;
         request =
                 core.call(
                         ClientCommand.of(ClientCommand.Kind.REPEATABLE, "Q.HOLD", name, id, millis),
@@ -51,13 +53,29 @@ public final class TimedHolder {
 
     /// Lets the lock end so long from now. The reply is 1, or 0 if it has ended already.
     public void keepFor(long millis, Consumer<CallEnd> listener) {
+        longestMillis = Math.max(longestMillis, millis);
         send(++lastNumber, millis, listener);
     }
 
     private void send(long number, long millis, Consumer<CallEnd> listener) {
+        send(number, millis, millis == 0 ? longestMillis : 0, listener);
+    }
+
+    /// @param leftMillis for how long it is repeated: an outage may outlast the longest deadline
+    private void send(long number, long millis, long leftMillis, Consumer<CallEnd> listener) {
         core.callToTheEnd(
                 ClientCommand.of(ClientCommand.Kind.REPEATABLE, "Q.KEEP", name, id, number, millis),
                 ClientCore.DEADLINE_MAX.toNanos(),
-                listener);
+                end -> {
+                    long left = leftMillis - ClientCore.DEADLINE_MAX.toMillis();
+                    boolean hasTimedOut =
+                            end instanceof CallEnd.InDoubt
+                                    || (end instanceof CallEnd.NotApplied failure
+                                            && failure.code().equals("TRYAGAIN"));
+                    if (hasTimedOut && left > 0 && !core.isClosed()) {
+                        send(number, millis, left, later -> {});
+                    }
+                    listener.accept(end);
+                });
     }
 }

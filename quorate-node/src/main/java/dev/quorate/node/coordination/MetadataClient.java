@@ -10,6 +10,8 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.identity.GroupZero;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -113,9 +115,10 @@ final class MetadataClient {
         return call(new CoordinationCall.Commit(entry)).value();
     }
 
-    /// Begins like [#commit], but continues without its caller.
-    CallHandle commitInBackground(MetadataEntry entry) {
-        return loop.start(new CoordinationCall.Commit(entry), limit());
+    /// Begins like [#commit], but continues without its caller, for at least this long.
+    CallHandle commitInBackground(MetadataEntry entry, Duration time) {
+        return loop.start(
+                new CoordinationCall.Commit(entry), Collections.max(List.of(time, limit())));
     }
 
     /// Runs a call within this client's limit, and throws like [#commit] unless it succeeds.

@@ -9,6 +9,7 @@ import dev.quorate.metadata.TimedHold;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,7 +42,8 @@ final class NodeTimedLock implements TimedLock {
                                             name,
                                             holder,
                                             ClientChange.Hold.ABANDON,
-                                            Duration.ZERO)));
+                                            Duration.ZERO)),
+                            time);
             throw unknown;
         }
         return Optional.ofNullable(metadata.view().registry().clients().hold(name, holder))
@@ -80,7 +82,12 @@ final class NodeTimedLock implements TimedLock {
             return commit(metadata, request);
         } catch (UnknownException | RejectedException failure) {
             if (Thread.currentThread().isInterrupted()) {
-                var _ = metadata.commitInBackground(entryOf(metadata, request));
+                var _ =
+                        metadata.commitInBackground(
+                                entryOf(metadata, request),
+                                Duration.of(
+                                        hold.endsAtMicros() - metadata.nowMicros(),
+                                        ChronoUnit.MICROS));
                 throw new UnknownException(
                         "the thread was interrupted; the change of the lock continues");
             }

@@ -284,6 +284,10 @@ final class ArchiveRun {
                 () -> {
                     // a merged group remains until its changes are archived
                     bucket.isDown &= rest.view().vshardMoves().merges().isEmpty();
+                    if (bank.nodes().stream()
+                            .anyMatch(id -> bank.process(id).node.hasTransactions())) {
+                        return "a transaction runs";
+                    }
                     return rest.unfinished().isEmpty() ? rest.locks() : rest.unfinished();
                 });
         Map<String, Long> balances = new TreeMap<>();
@@ -296,6 +300,7 @@ final class ArchiveRun {
                         .mapToLong(machine -> ((StoreMachine) machine).appliedMicros)
                         .max()
                         .orElseThrow();
+
         drain(endMicros);
         await(
                 "a moment after the last write",

@@ -202,6 +202,11 @@ public final class SteppedNode implements Cluster {
         return new TransactionClient(clientOf(machines));
     }
 
+    /// Whether it coordinates a transaction, perhaps for a caller that has left.
+    public boolean hasTransactions() {
+        return !transactions.isIdle();
+    }
+
     /// Creates the client of this node's entities, once, after [#startServices].
     public EntityClient startEntities(EntityHost host) {
         entities = host;

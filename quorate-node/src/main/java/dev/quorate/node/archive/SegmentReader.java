@@ -2,6 +2,7 @@ package dev.quorate.node.archive;
 
 import dev.quorate.backup.RowChange;
 import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.objects.Keyring;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -143,25 +144,33 @@ public final class SegmentReader {
 
     /// Reads the segment that ends where this reader begins, so that the next one must follow it.
     /// For a reader whose earlier changes are from segments too. Called before [#next], if at all.
-    public void readPredecessor() throws IOException {
-        micros--;
-        list(null);
-        SegmentName name = candidate();
-        micros++;
-        try {
-            ArchiveSegment found = name == null ? null : source.read(name, mayBePlain);
-            if (found != null
-                    && found.header().untilMicros() == micros
-                    && !found.header().isGap()) {
-                names.remove(name);
-                last = found.header();
-                lastName = name;
-                returned = source instanceof Stored ? found : null;
-                history = last.history();
+    ///
+    /// @return false if no intact segment has the moment before, so that a clone's may have had it
+    public boolean readPredecessor() throws IOException {
+        for (int listings = 0; listings < LISTINGS_MAX; listings++) {
+            micros--;
+            list(null);
+            SegmentName name = candidate();
+            micros++;
+            ArchiveSegment found;
+            try {
+                found = name == null ? null : source.read(name, mayBePlain);
+            } catch (BackupFailed unreadable) {
+                // the key of an earlier archive may be gone
+                return unreadable instanceof Keyring.WrongKey;
             }
-        } catch (BackupFailed _) {
-            // its changes are not needed
+            if (found != null && found.header().untilMicros() >= micros) {
+                if (found.header().untilMicros() == micros && !found.header().isGap()) {
+                    names.remove(name);
+                    last = found.header();
+                    lastName = name;
+                    returned = source instanceof Stored ? found : null;
+                    history = last.history();
+                }
+                return true;
+            }
         }
+        return false;
     }
 
     /// The log time up to which segments were returned.

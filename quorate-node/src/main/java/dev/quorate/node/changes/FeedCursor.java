@@ -51,6 +51,7 @@ final class FeedCursor {
     private @Nullable ArchiveSegment overflowing;
     private long rowBytes;
     private boolean needsPredecessor;
+    private boolean lacksPredecessor;
 
     /// @param namesHistory whether the cluster version allows that in positions
     FeedCursor(
@@ -138,7 +139,8 @@ final class FeedCursor {
             return false;
         }
         if (needsPredecessor) {
-            segments.readPredecessor();
+            boolean isOfSegments = position.history() != 0 && position.backup().isEmpty();
+            lacksPredecessor = !segments.readPredecessor() && isOfSegments;
             needsPredecessor = false;
         }
         ArchiveSegment segment = segments.next();
@@ -148,6 +150,12 @@ final class FeedCursor {
             throw gone(
                     "the position is of another history: of another cluster, or of this one before"
                             + " its data was replaced");
+        }
+        if (lacksPredecessor) { // A7
+            throw gone(
+                    "the changes up to "
+                            + instant(position.micros())
+                            + " have left the retention, or their file is lost or damaged");
         }
         if (namesHistory && segments.history() != 0) {
             position = position.in(segments.history());

@@ -31,6 +31,7 @@ class JavaExcerptsTest {
                         "README.md",
                         "docs/embedding.md",
                         "docs/client.md",
+                        "docs/messages.md",
                         "docs/transactions.md",
                         "docs/queries.md")) {
             String text = Files.readString(ProjectFiles.ROOT.resolve(page));

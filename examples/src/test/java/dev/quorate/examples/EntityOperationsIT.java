@@ -51,14 +51,14 @@ class EntityOperationsIT {
 
     @TempDir Path directory;
 
-    private static NodeAdmin admin(Quorate node) throws IOException {
+    static NodeAdmin admin(Quorate node) throws IOException {
         return NodeAdmin.start(
                 node,
                 node.config().directory(),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
-    private static String command(int exitCode, Quorate node, NodeAdmin admin, Object... words)
+    static String command(int exitCode, Quorate node, NodeAdmin admin, Object... words)
             throws Exception {
         String token = Files.readString(node.config().directory().resolve("admin.token")).strip();
         return quorate(

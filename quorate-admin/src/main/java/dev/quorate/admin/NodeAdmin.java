@@ -26,6 +26,7 @@ import dev.quorate.admin.http.HttpService;
 import dev.quorate.admin.http.LocksService;
 import dev.quorate.admin.http.NodeReport;
 import dev.quorate.admin.http.NodesService;
+import dev.quorate.admin.http.OutboxService;
 import dev.quorate.admin.http.PlacementService;
 import dev.quorate.admin.http.ProblemsDocument;
 import dev.quorate.admin.http.QueriesService;
@@ -147,6 +148,7 @@ public final class NodeAdmin implements AutoCloseable {
                                 history,
                                 doctor,
                                 new EntitiesService(node),
+                                new OutboxService(node),
                                 new LocksService(node),
                                 new EventsService(self, events::latest, peers),
                                 new ClusterBackupsService(node, peers));

@@ -106,6 +106,7 @@ final class Reports {
                 quorate.queries().status(),
                 quorate.serviceSizes(),
                 quorate.entityClient().localSizes(),
+                quorate.entityClient().localOutbox(),
                 security == null ? null : security.report().certificate().notAfter(),
                 problems,
                 BackupProblems.lastBackup(quorate.metadata().view().settings()));

@@ -22,6 +22,7 @@ import dev.quorate.app.cli.LeaveCommand;
 import dev.quorate.app.cli.LockCommand;
 import dev.quorate.app.cli.LocksCommand;
 import dev.quorate.app.cli.NodesCommand;
+import dev.quorate.app.cli.OutboxCommand;
 import dev.quorate.app.cli.QueriesCommand;
 import dev.quorate.app.cli.RebalanceCommand;
 import dev.quorate.app.cli.RecoverCommand;
@@ -92,6 +93,7 @@ public final class Main implements Runnable {
                     LocksCommand.class,
                     QueriesCommand.class,
                     EntityCommand.class,
+                    OutboxCommand.class,
                     LockCommand.class,
                     DebugCommand.class,
                     WhatIfCommand.class,

@@ -19,10 +19,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// `quorate bench entities`: entities beside `HINCRBY`, and beside an earlier build. Each build
-/// runs an [EntityLoad] with default settings, and they take turns.
+/// runs an [EntityLoad] with default settings, and they take turns. `--outbox` runs the
+/// [OutboxBench] instead.
 public final class EntityBench {
     private static final String USAGE =
-            "usage: quorate bench entities [SECONDS] [--baseline COMMAND] [--delay MILLISECONDS]";
+            "usage: quorate bench entities [SECONDS] [--baseline COMMAND] [--delay MILLISECONDS] |"
+                    + " --outbox";
     private static final int ROUNDS = 3;
     private static final int WARM_UP_ROUNDS = 3;
     private static final int MTU_BYTES = 1_500;
@@ -80,6 +82,15 @@ public final class EntityBench {
 
     /// Runs the benchmark; `SECONDS` is the length of a turn.
     public static void main(String[] args) throws IOException, InterruptedException {
+        if (List.of(args).equals(List.of("--outbox"))) {
+            Path directory = Files.createTempDirectory("quorate-bench");
+            try {
+                OutboxBench.run(directory);
+            } finally {
+                FileTree.delete(directory);
+            }
+            return;
+        }
         Options options = Options.of(args);
         if (options == null) {
             System.err.println(USAGE);

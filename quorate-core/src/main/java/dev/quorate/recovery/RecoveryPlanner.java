@@ -13,12 +13,14 @@ import dev.quorate.metadata.MetadataState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RoutingChange;
+import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.metadata.rules.ClientRules;
 import dev.quorate.raft.Entry;
 import dev.quorate.session.GroupEntry;
 import dev.quorate.shard.ShardChange;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -172,6 +174,9 @@ final class RecoveryPlanner {
         if (!plan.finding(GroupId.METADATA).isComplete()) {
             entries.addAll(IssuedNumbers.skipping(view));
             entries.addAll(ClientRules.afterLoss(view));
+        }
+        if (!entries.isEmpty() && ClusterFeature.OUTBOX.isIn(view.version())) {
+            entries.add(TaskPause.after("a recovery"));
         }
         if (!entries.isEmpty() && ArchiveSettings.isOn(view)) {
             entries.add(

@@ -153,7 +153,9 @@ public enum ClusterFeature {
     /// Protocol 2 of clients: acknowledged results, idempotency keys for all writes, and locks that
     /// are tried at apply. Before, results stay until their deadline, and ended timed locks count
     /// against the quota for a minute.
-    CLIENT_PROTOCOL_2(ClusterVersion.V6);
+    CLIENT_PROTOCOL_2(ClusterVersion.V6),
+    /// Messages and tasks of entities. Before, a handler that sends or starts one fails.
+    OUTBOX(ClusterVersion.V6);
 
     private final int since;
 

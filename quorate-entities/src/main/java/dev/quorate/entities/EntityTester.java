@@ -1,30 +1,23 @@
 package dev.quorate.entities;
 
-import dev.quorate.api.StateMachine;
-import dev.quorate.effect.EffectCommands;
-import dev.quorate.effect.EffectEvaluator;
-import dev.quorate.effect.Evaluation;
-import dev.quorate.effect.EvaluationBatch;
-import dev.quorate.entities.machine.EntityMachine;
-import dev.quorate.entities.machine.HostedEntities;
+import dev.quorate.entities.machine.TestedOutbox;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityView;
 import dev.quorate.entity.LogTime;
 import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.message.Message;
-import dev.quorate.node.RejectedException;
+import dev.quorate.message.Refusal;
+import dev.quorate.message.Write;
 import dev.quorate.node.call.EntityCall;
-import dev.quorate.types.Bytes;
-import dev.quorate.types.GroupId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the handlers of one type without a cluster, on the production machine with its rows on the
+/// Runs the handlers of entities without a cluster, on the production machine with its rows on the
 /// heap. So encoding, limits and rollback are those of a node. For unit tests; not thread-safe.
 ///
 /// ```java
@@ -33,28 +26,50 @@ import org.jspecify.annotations.Nullable;
 /// counters.advance(Duration.ofHours(1)); // fires the timers that are due
 /// ```
 ///
+/// Messages and tasks stay in their outboxes until the test calls [#deliver] or [#finish].
+///
 /// @param <S> the value of the entities
 public final class EntityTester<S> {
     private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 
-    private final Entity<S> type;
-    private final HostedEntities host;
-    private final EntityMachine machine;
-    private final List<Throwable> failures = new ArrayList<>();
-    private long index;
-    private long micros = LogTime.micros(START);
+    /// More transactions of one [#deliver] are taken for an endless exchange.
+    private static final int DELIVERIES_MAX = 100_000;
 
-    private EntityTester(Entity<S> type) {
+    private final Entity<S> type;
+    private final TestedLog log;
+
+    /// A message that waits for its delivery.
+    ///
+    /// @param type of its target
+    /// @param key of its target
+    public record Sent(String type, String key, Object message) {}
+
+    /// A task that has no result yet.
+    ///
+    /// @param type of the entity that has started it
+    /// @param key of that entity
+    public record Started(String type, String key, String id, Object task) {}
+
+    private EntityTester(Entity<S> type, TestedLog log) {
         this.type = type;
-        host = Entities.of(type).inMemory();
-        machine = host.open(new GroupId(1));
-        machine.logTo((_, cause) -> failures.add(cause));
-        var _ = apply(EffectCommands.MARKER, micros);
+        this.log = log;
     }
 
     /// Begins without entities, at the start of the year 2030.
     public static <S> EntityTester<S> of(Entity<S> type) {
-        return new EntityTester<>(type);
+        return of(type, Entities.of(type));
+    }
+
+    /// The same with further types, to which it sends messages.
+    ///
+    /// @param all includes `type`
+    public static <S> EntityTester<S> of(Entity<S> type, Entities all) {
+        return new EntityTester<>(type, new TestedLog(all.inMemory(), LogTime.micros(START)));
+    }
+
+    /// The entities of another hosted type, with the same state and time.
+    public <T> EntityTester<T> with(Entity<T> other) {
+        return new EntityTester<>(other, log);
     }
 
     /// Sends a message. A write takes a microsecond.
@@ -63,22 +78,16 @@ public final class EntityTester<S> {
     /// @throws EntityException as on a node, but with the handler's exception as its cause
     /// @throws dev.quorate.api.NotYet if a read would wait
     public <R extends @Nullable Object> R ask(String key, Message<R> message) {
-        EntityCall<R> call = EntityCall.of(host, type, key, message, null);
-        Bytes request = call.request().encode();
-        failures.clear();
+        EntityCall<R> call = EntityCall.of(log.host, type, key, message, null);
+        log.failures.clear();
         EntityResult result =
-                EntityResult.decode(
-                        call.handler().isWrite()
-                                ? evaluate(request, micros + 1)
-                                : machine.query(
-                                        request,
-                                        new StateMachine.QueryContext(
-                                                index, micros, micros, Long.MAX_VALUE)));
-        if (result instanceof EntityResult.Failed(EntityException error) && !failures.isEmpty()) {
+                call.handler().isWrite() ? log.evaluate(call.request()) : log.query(call.request());
+        if (result instanceof EntityResult.Failed(EntityException error)
+                && !log.failures.isEmpty()) {
             throw new EntityException(
                     error.kind(),
                     String.valueOf(error.getMessage()),
-                    failures.getLast().getCause());
+                    log.failures.getLast().getCause());
         }
         return call.reply(result);
     }
@@ -86,12 +95,12 @@ public final class EntityTester<S> {
     /// Reads an entity as a handler does: `inspect("ada", EntityView::get)`.
     @SuppressWarnings("unchecked") // the view decodes values as S
     public <R extends @Nullable Object> R inspect(String key, Function<EntityView<S>, R> reader) {
-        return reader.apply((EntityView<S>) machine.inspect(type.name(), key, micros));
+        return reader.apply((EntityView<S>) log.machine.inspect(type.name(), key, log.micros()));
     }
 
     /// The present time of the log.
     public Instant time() {
-        return LogTime.instant(micros);
+        return LogTime.instant(log.micros());
     }
 
     /// Lets time pass, and fires each timer at its time.
@@ -102,62 +111,79 @@ public final class EntityTester<S> {
         if (duration.isNegative()) {
             throw new IllegalArgumentException("time cannot go back: " + duration);
         }
-        long endMicros = LogTime.micros(time().plus(duration));
-        failures.clear();
-        while (machine.tickAtMicros() <= endMicros) {
-            var _ = evaluate(null, Math.max(micros + 1, machine.tickAtMicros()));
-        }
-        micros = Math.max(micros, endMicros);
-        if (!failures.isEmpty()) {
-            throw new EntityException(
-                    EntityException.Kind.HANDLER_FAILED,
-                    "a timer has failed: " + failures.getFirst().getMessage(),
-                    failures.getFirst());
-        }
+        requireNoFailure("a timer", () -> log.advanceTo(LogTime.micros(time().plus(duration))));
     }
 
-    /// Does what a leader does.
+    /// The messages of all entities that are not delivered yet, the oldest first.
+    public List<Sent> sent() {
+        return log.outbox.messages().stream()
+                .map(one -> new Sent(one.type(), one.key(), one.content()))
+                .toList();
+    }
+
+    /// The tasks of all entities that have not ended, the oldest first.
+    public List<Started> started() {
+        return log.outbox.tasks().stream()
+                .map(one -> new Started(one.type(), one.key(), one.taskId(), one.content()))
+                .toList();
+    }
+
+    /// Delivers all messages that are due, and those that they cause.
     ///
-    /// @param message null to fire the timers
-    /// @return the result of the message
-    private Bytes evaluate(@Nullable Bytes message, long stampMicros) {
-        List<EvaluationBatch.Input> inputs =
-                message == null
-                        ? List.of()
-                        : List.of(
-                                new EvaluationBatch.Input(1, Bytes.EMPTY, message, Long.MAX_VALUE));
-        EffectEvaluator evaluator = machine.evaluator();
-        evaluator.submit(
-                new EvaluationBatch(1, stampMicros, List.of(), inputs, message == null, null));
-        Bytes result = Bytes.EMPTY;
-        while (evaluator.isBusy()) {
-            for (Evaluation evaluation : evaluator.run(0, _ -> false)) {
-                switch (evaluation) {
-                    case Evaluation.Effect effect -> {
-                        effect.parts().forEach(part -> apply(part, micros + 1));
-                        result =
-                                apply(
-                                        effect.command(),
-                                        Math.max(micros + 1, effect.revision().micros()));
-                    }
-                    case Evaluation.TimersEnded(boolean needsTick) -> {
-                        if (needsTick) {
-                            var _ = apply(Bytes.EMPTY, micros + 1);
+    /// @throws EntityException if a message has failed, or is kept aside. As on a node, one that
+    ///   has failed is due again after a backoff: see [#advance]
+    public void deliver() {
+        requireNoFailure(
+                "a message",
+                () -> {
+                    for (int left = DELIVERIES_MAX; log.outbox.deliverOne(); left--) {
+                        if (left == 0) {
+                            throw new IllegalStateException(
+                                    "the entities send each other messages without end");
                         }
                     }
-                    case Evaluation.Rejected rejected ->
-                            throw new RejectedException(rejected.outcome());
-                    case Evaluation.Skipped _ ->
-                            throw new IllegalStateException("a tester has no locks");
-                }
-            }
-        }
-        return result;
+                });
     }
 
-    private Bytes apply(Bytes command, long stampMicros) {
-        micros = stampMicros;
-        return machine.apply(List.of(new StateMachine.Command(++index, micros, command)))
-                .getFirst();
+    /// Ends a task as if its handler had returned this result.
+    ///
+    /// @param result null for none
+    /// @throws EntityException if its handler has thrown, or it is kept aside. As on a node, a
+    ///   result that is not applied becomes a message
+    public void finish(Started task, @Nullable Write<?> result) {
+        requireNoFailure("the result of a task", () -> log.outbox.finish(itemOf(task), result));
+    }
+
+    /// Ends a task as if its handler had thrown this refusal.
+    ///
+    /// @throws EntityException if `onRefused` has thrown, or the task is kept aside
+    public void refuse(Started task, Refusal refusal) {
+        requireNoFailure("the refusal of a task", () -> log.outbox.refuse(itemOf(task), refusal));
+    }
+
+    private static TestedOutbox.Item itemOf(Started task) {
+        return new TestedOutbox.Item(task.type(), task.key(), task.task(), task.id());
+    }
+
+    private void requireNoFailure(String what, Runnable step) {
+        log.failures.clear();
+        List<OutboxItem> before = log.outbox.failing();
+        step.run();
+        if (!log.failures.isEmpty()) {
+            throw new EntityException(
+                    EntityException.Kind.HANDLER_FAILED,
+                    what + " has failed: " + log.failures.getFirst().getMessage(),
+                    log.failures.getFirst());
+        }
+        for (OutboxItem item : log.outbox.failing()) {
+            if (before.stream()
+                    .noneMatch(one ->
+                            one.id().equals(item.id()) && one.attempts() == item.attempts())) {
+                throw new EntityException(
+                        EntityException.Kind.HANDLER_FAILED,
+                        "%s of entity %s, key %s: %s"
+                                .formatted(item.what(), item.type(), item.key(), item.error()));
+            }
+        }
     }
 }

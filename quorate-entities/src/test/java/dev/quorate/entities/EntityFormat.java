@@ -48,7 +48,14 @@ enum EntityFormat implements FuzzTarget {
                                     new EntityRequest.Follow(
                                             "counter", KEY, new WatchRequest(1, 2, 3, true)),
                                     new EntityRequest.Show("counter", KEY, 20),
-                                    new EntityRequest.Locate("counter", KEY))
+                                    new EntityRequest.Locate("counter", KEY),
+                                    new EntityRequest.Outbox(
+                                            "counter",
+                                            KEY,
+                                            "task.Mail#1",
+                                            EntityRequest.Outbox.Action.FAIL,
+                                            MICROS,
+                                            REPLY))
                             .map(EntityRequest::encode)
                             .toList();
             case RESULT ->
@@ -79,7 +86,8 @@ enum EntityFormat implements FuzzTarget {
             case NAME ->
                     List.of(
                             EntityName.of("counter", KEY).encode(),
-                            EntityName.of("counter", KEY).result("id").encode());
+                            EntityName.of("counter", KEY).result("id").encode(),
+                            EntityName.of("counter", KEY).inOutbox("task.Mail", "1").encode());
             case EVENT ->
                     List.of(
                             EventContent.written(call(new Add(7)), MICROS, REPLY),

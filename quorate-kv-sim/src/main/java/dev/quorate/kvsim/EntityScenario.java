@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
@@ -181,20 +182,10 @@ public enum EntityScenario implements CountingScenario {
 
     private static void restore(SimEntities program, EntityClients clients) {
         Moments archive = new Moments(program);
-        archive.resume();
-        program.load(client -> clients.next(program, client, /* usesKeys= */ false));
-        program.cluster.storm(1.5);
-        program.stop();
-        program.cluster.simulation().heal();
-        archive.resume();
-        program.awaitClients();
-        archive.finish();
+        archive.record(client -> clients.next(program, client, /* usesKeys= */ false));
         check(program, clients);
         program.run(clients::deleteAll);
-        awaitMachines(
-                program,
-                "the space of deleted entities",
-                machine -> StoredRows.of(machine).userRows() == 0);
+        awaitEmpty(program);
         SimArchive.Backup moment = archive.any(program.random);
         SimArchive.restore(program, moment);
         program.settle();
@@ -202,14 +193,35 @@ public enum EntityScenario implements CountingScenario {
         program.count("restores");
     }
 
+    static void awaitEmpty(SimEntities program) {
+        awaitMachines(
+                program,
+                "the space of deleted entities",
+                machine -> StoredRows.of(machine).userRows() == 0);
+    }
+
     /// Keeps each backup with the changes after it.
-    private static final class Moments extends SimArchive {
+    static final class Moments extends SimArchive {
+        private final SimEntities entities;
         private final List<Stretch> stretches = new ArrayList<>();
 
         private record Stretch(SimArchive.Backup base, List<ChangeSource.Round> rounds) {}
 
         Moments(SimEntities program) {
             super(program, /* isCalm= */ false);
+            entities = program;
+        }
+
+        /// Archives a load under faults.
+        void record(Consumer<EntitySimulation.Client> next) {
+            resume();
+            entities.load(next);
+            entities.cluster.storm(1.5);
+            entities.stop();
+            entities.cluster.simulation().heal();
+            resume();
+            entities.awaitClients();
+            finish();
         }
 
         @Override

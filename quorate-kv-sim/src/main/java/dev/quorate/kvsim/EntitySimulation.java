@@ -2,13 +2,17 @@ package dev.quorate.kvsim;
 
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.entity.Tasks;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
+import dev.quorate.message.Write;
 import dev.quorate.node.ClusterSnapshot;
+import dev.quorate.node.Scheduler;
 import dev.quorate.node.Transaction;
 import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.Violation;
+import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Function;
@@ -29,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// but their entity. All replicas must get equal rows.
 public final class EntitySimulation {
     private static final String SEED = "quorate.seed";
+    private static final long TASK_NANOS_MAX = 50_000_000;
+    private static final int FAILURES_MAX = 3;
 
     private final Entities before;
     private final Entities after;
@@ -56,8 +62,15 @@ public final class EntitySimulation {
         /// this one waits in a method of its client, so the model needs no locks.
         void next(Client client);
 
-        /// Checks the end of the run, when all operations have returned.
+        /// Checks the end of the run, when all operations have returned, all messages are
+        /// delivered, and all tasks have ended.
         void check(Client client);
+
+        /// The handlers of the tasks, which may use the model in the place of other systems. The
+        /// simulation lets some attempts fail before they run, and repeats others after they have.
+        default Tasks tasks() {
+            return Tasks.of();
+        }
     }
 
     /// Access to the cluster. Each call takes effect exactly once, whatever fails meanwhile, and
@@ -140,12 +153,37 @@ public final class EntitySimulation {
         }
     }
 
+    private static Tasks unreliable(Tasks own, SimEntities program, Scheduler scheduler) {
+        Tasks all = Tasks.of();
+        for (Tasks.Definition one : own.byName().values()) {
+            all =
+                    all.on(
+                            one.type(),
+                            one.concurrency(),
+                            one.timeout(),
+                            (task, input) -> {
+                                scheduler.sleep(program.random.nextLong(TASK_NANOS_MAX));
+                                boolean mayFail = task.attempt() <= FAILURES_MAX;
+                                if (mayFail && program.random.chance(0.15)) {
+                                    throw new IOException("a simulated failure before the task");
+                                }
+                                Write<?> result = one.handler().run(task, input);
+                                if (mayFail && program.random.chance(0.15)) {
+                                    throw new IOException("a simulated failure after the task");
+                                }
+                                return result;
+                            });
+        }
+        return all;
+    }
+
     private void play(SimCluster cluster) {
         SimEntities program = new SimEntities(cluster, before, after);
         try {
             Model own = model.get();
             program.compareAfterEachBatch();
             program.isRehearsal = true;
+            program.tasks = scheduler -> unreliable(own.tasks(), program, scheduler);
             program.start(
                     StoreScenario.STORE_CALM
                             .config(program.random)
@@ -159,6 +197,7 @@ public final class EntitySimulation {
                 cluster.storm(1);
             }
             program.settle();
+            program.awaitOutboxes();
             program.run(own::check);
         } finally {
             program.close();

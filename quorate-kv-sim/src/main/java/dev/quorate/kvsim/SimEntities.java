@@ -13,8 +13,10 @@ import dev.quorate.entities.machine.FrozenEntities;
 import dev.quorate.entities.machine.HostedEntities;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityType;
+import dev.quorate.entity.Tasks;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.gather.QueryLimits;
+import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.message.Refusal;
 import dev.quorate.metadata.GroupInfo;
@@ -22,6 +24,7 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.node.EntityClient;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.Scheduler;
 import dev.quorate.node.TransactionClient;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.call.ServiceUpgrade;
@@ -53,6 +56,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +77,9 @@ final class SimEntities extends SimProgram {
 
     /// Gives the program of each start, from the one that its node has installed.
     UnaryOperator<Entities> atStart = program -> program;
+
+    /// Gives the tasks that a process registers; null for none.
+    @Nullable Function<Scheduler, Tasks> tasks;
 
     /// Sees each effect that a replica applies.
     EffectObserver effects = (_, _, _) -> {};
@@ -342,6 +349,36 @@ final class SimEntities extends SimProgram {
         }
     }
 
+    /// Waits until all messages are delivered, and all tasks have ended.
+    void awaitOutboxes() {
+        ClusterRest rest = new ClusterRest(this);
+        cluster.await(
+                "empty outboxes",
+                LIMIT,
+                () ->
+                        ready.keySet().stream()
+                                .flatMap(node -> cluster.machines(node).values().stream())
+                                .map(replica ->
+                                        pendingIn((EntityMachine) ((Replica) replica).machine()))
+                                .filter(pending -> !pending.isEmpty())
+                                .findFirst()
+                                .orElseGet(rest::unfinished));
+        settle();
+    }
+
+    private static String pendingIn(EntityMachine machine) {
+        for (String type : machine.sizes().keySet()) {
+            if (type.contains(EntityName.OUTBOX + ".to.")
+                    || type.contains(EntityName.OUTBOX + ".task.")) {
+                return type
+                        + machine.oldestFailures().stream()
+                                .map(one -> "; " + one.what() + ": " + one.error())
+                                .collect(Collectors.joining());
+            }
+        }
+        return "";
+    }
+
     /// Runs a blocking operation on any node, and again until it has a result. Only for callers.
     <R extends @Nullable Object> R call(boolean needsUpgraded, Function<Running, R> operation) {
         while (true) {
@@ -510,6 +547,9 @@ final class SimEntities extends SimProgram {
                         process.node.startEntities(program),
                         transactions,
                         new ArrayList<>());
+        if (tasks != null) {
+            running.entities().outbox().orElseThrow().register(tasks.apply(process));
+        }
         register(process, gate, starts, program, () -> ready.put(process.id, running));
     }
 

@@ -36,6 +36,7 @@ public final class StoreSimMain {
                         GrayScenario.values(),
                         EntityScenario.values(),
                         EffectScenario.values(),
+                        MessageScenario.values(),
                         ClientScenario.values())
                 .flatMap(Stream::of)
                 .toList();

@@ -150,6 +150,18 @@ public final class Entity<S> {
         return new Entity<>(type.withTimer(handle -> handler.accept((EntityHandle<S>) handle)));
     }
 
+    /// Handles the refusal of a message that this entity has sent, or of a task that it has
+    /// started. Without a handler, the refused item is kept aside, and `health` reports it.
+    @SuppressWarnings("unchecked") // the handle decodes values as S
+    public <M> Entity<S> onRefused(Class<M> sent, RefusalHandler<S, M> handler) {
+        return new Entity<>(
+                type.withRefusal(
+                        sent,
+                        (handle, one, refusal) ->
+                                handler.refused(
+                                        (EntityHandle<S>) handle, sent.cast(one), refusal)));
+    }
+
     /// Keeps the former name of a message whose class was renamed. Nodes use that name among
     /// themselves, and clients may send either. It follows the message's handler.
     public Entity<S> alias(Class<? extends Message<?>> message, String formerName) {

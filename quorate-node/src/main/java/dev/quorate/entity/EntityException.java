@@ -13,7 +13,7 @@ public final class EntityException extends RuntimeException implements CallFailu
     public enum Kind {
         /// The node does not host the entity's type.
         UNKNOWN_TYPE,
-        /// The type has no handler for the message, or for timers.
+        /// There is no handler for the message, the task, or timers.
         UNKNOWN_MESSAGE,
         /// The type does not declare the collection.
         UNKNOWN_COLLECTION,

@@ -19,15 +19,23 @@ public final class EntityFormats {
     public static final EntityFormats STANDARD = new EntityFormats(List.of());
 
     private final JsonFormats json;
+
+    // parts of the type, whose released record cannot get further components
     private final EntityType.Changes changes;
+    private final Map<Class<?>, RefusalHandler<Object, Object>> refusals;
+
     private final Map<Class<?>, StoredType> lenient = new ConcurrentHashMap<>();
 
     /// Creates the formats with further modules of Jackson.
     public EntityFormats(List<Module> modules) {
-        this(new JsonFormats(modules), EntityType.Changes.NONE);
+        this(new JsonFormats(modules), EntityType.Changes.NONE, Map.of());
     }
 
-    private EntityFormats(JsonFormats json, EntityType.Changes changes) {
+    private EntityFormats(
+            JsonFormats json,
+            EntityType.Changes changes,
+            Map<Class<?>, RefusalHandler<Object, Object>> refusals) {
+        this.refusals = refusals;
         this.json = json;
         this.changes = changes;
     }
@@ -37,8 +45,13 @@ public final class EntityFormats {
         return changes;
     }
 
-    EntityFormats with(EntityType.Changes next) {
-        return new EntityFormats(json, next);
+    Map<Class<?>, RefusalHandler<Object, Object>> refusals() {
+        return refusals;
+    }
+
+    EntityFormats with(
+            EntityType.Changes next, Map<Class<?>, RefusalHandler<Object, Object>> handlers) {
+        return new EntityFormats(json, next, handlers);
     }
 
     /// For what a program must understand completely, because it may write it back.

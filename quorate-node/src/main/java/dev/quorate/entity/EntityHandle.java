@@ -1,5 +1,6 @@
 package dev.quorate.entity;
 
+import dev.quorate.message.Write;
 import java.time.Instant;
 
 /// What the handler of a write or a timer changes. Reads see the changes at once. If the handler
@@ -39,6 +40,24 @@ public interface EntityHandle<S> extends EntityView<S> {
     /// Removes the timer.
     void cancelTimer();
 
-    /// Removes the value, all elements and the timer.
+    /// Removes the value, all elements and the timer. What the entity has sent or started still
+    /// goes out, but its results and refusals are then kept aside.
     void delete();
+
+    /// Sends a message to an entity, with the commit of this call. It is applied exactly once, and
+    /// after the earlier ones from this entity to that one. Its reply is discarded; a refusal
+    /// reaches [Entity#onRefused].
+    ///
+    /// @param type the name of the target's type
+    default void send(String type, String key, Write<?> message) {
+        throw new UnsupportedOperationException("this handle has no outbox");
+    }
+
+    /// Starts a task with the commit of this call. A node runs it with its handler in [Tasks].
+    ///
+    /// @param task stored like a message
+    /// @return its [id][Task#id]
+    default String start(Object task) {
+        throw new UnsupportedOperationException("this handle has no outbox");
+    }
 }

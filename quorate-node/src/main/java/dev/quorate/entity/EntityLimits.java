@@ -27,6 +27,16 @@ public final class EntityLimits {
     /// How often one call of a handler puts the first element into a new or cleared collection.
     public static final int NEW_COLLECTIONS = 256;
 
+    /// The entities to which one call of a handler sends messages.
+    public static final int TARGETS = 256;
+
+    /// The messages and tasks in the outbox of an entity. Further writes that send are rejected as
+    /// retryable.
+    public static final int OUTBOX_ITEMS = 10_000;
+
+    /// The size of these items.
+    public static final int OUTBOX_BYTES = 16 << 20;
+
     /// Most digits of a number in a message or query, and its largest scale in either direction.
     public static final int NUMBER_DIGITS = 1_000;
 

@@ -147,22 +147,36 @@ public record EntityType(
                 adapted);
     }
 
+    EntityType withRefusal(Class<?> sent, RefusalHandler<Object, Object> handler) {
+        Map<Class<?>, RefusalHandler<Object, Object>> all = new LinkedHashMap<>(formats.refusals());
+        if (all.put(sent, handler) != null) {
+            throw new IllegalArgumentException(
+                    this + " handles the refusal of " + sent.getSimpleName() + " already");
+        }
+        return with(formats.with(changes(), all));
+    }
+
+    /// The first handler for the refusal of a message or task; null for none.
+    public @Nullable RefusalHandler<Object, Object> refusalHandlerOf(Object sent) {
+        return formats.refusals().entrySet().stream()
+                .filter(one -> one.getKey().isInstance(sent))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(null);
+    }
+
     /// What this program changes on purpose.
     public Changes changes() {
         return formats.changes();
     }
 
     EntityType with(Changes next) {
+        return with(formats.with(next, formats.refusals()));
+    }
+
+    private EntityType with(EntityFormats next) {
         return new EntityType(
-                name,
-                formats.with(next),
-                value,
-                initial,
-                collections,
-                handlers,
-                timer,
-                version,
-                adapted);
+                name, next, value, initial, collections, handlers, timer, version, adapted);
     }
 
     private <T> Map<String, T> plus(Map<String, T> known, String key, T added) {

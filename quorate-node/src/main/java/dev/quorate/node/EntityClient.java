@@ -10,6 +10,8 @@ import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.entity.wire.OutboxHost;
+import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.entity.wire.TimerFailure;
 import dev.quorate.metadata.HostedServices;
 import dev.quorate.metadata.MetadataCodec;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -49,12 +52,26 @@ public final class EntityClient {
     final Session session;
 
     private final GroupZero zero;
+    private final @Nullable OutboxHost outbox;
 
     EntityClient(Cluster cluster, ClientNode node, Session session, GroupZero zero) {
         this.zero = zero;
         this.cluster = cluster;
         this.node = node;
         this.session = session;
+        EntityHost host = node.entities();
+        outbox = host == null ? null : host.startOutbox(cluster, node, zero);
+    }
+
+    /// The outboxes of the entities; empty if this node hosts none.
+    public Optional<OutboxHost> outbox() {
+        return Optional.ofNullable(outbox);
+    }
+
+    /// The outboxes in the replicas of this node.
+    public OutboxReport localOutbox() {
+        EntityHost host = node.entities();
+        return host == null ? OutboxReport.NONE : host.report().outbox();
     }
 
     /// See [Quorate#entity].

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The transactions and queries that clients may call by a message. Every node that serves clients
-/// registers the same ones: see [Quorate#register]. Immutable.
+/// registers the same ones: see [Quorate#register(Procedures)]. Immutable.
 ///
 /// ```java
 /// Procedures.of().transaction(Checkout.class, checkout -> List.of(checkout.cart()), Shop::checkOut);

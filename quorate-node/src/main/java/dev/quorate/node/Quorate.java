@@ -2,6 +2,8 @@ package dev.quorate.node;
 
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.entity.Entity;
+import dev.quorate.entity.Tasks;
+import dev.quorate.entity.wire.OutboxHost;
 import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Founders.Plan;
 import dev.quorate.node.call.ClientNode;
@@ -363,6 +365,18 @@ public final class Quorate implements Cluster, AutoCloseable {
         this.procedures = procedures.byName();
     }
 
+    /// Runs the tasks that entities start with these handlers, in place of earlier ones. Call it on
+    /// every node right after the start: until then, a write that starts a task is retried.
+    ///
+    /// @throws IllegalStateException if this node hosts no entities
+    public void register(Tasks tasks) {
+        entities.outbox()
+                .orElseThrow(() ->
+                        new IllegalStateException(
+                                "only entities start tasks: start this node with Entities.of"))
+                .register(tasks);
+    }
+
     /// What a listener needs for the calls of clients.
     ///
     /// @hidden
@@ -656,11 +670,12 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// lets those in progress finish for half a second, ends the rest with an outcome, flushes the
     /// state machines and closes the journal.
     ///
-    /// First it ends watches, listeners and appliers. It waits for their running calls, and for
-    /// running bodies and callbacks of requests, for 10 seconds in all.
+    /// First it ends tasks, watches, listeners and appliers. It waits for their running calls, and
+    /// for running bodies and callbacks of requests, for 10 seconds in all.
     @Override
     public void close() {
         long untilNanos = parts.boundary().closeDeadlineNanos();
+        entities.outbox().ifPresent(OutboxHost::drain);
         parts.boundary().stopLoops(untilNanos);
         long leftNanos = untilNanos - System.nanoTime();
         coordination.close();

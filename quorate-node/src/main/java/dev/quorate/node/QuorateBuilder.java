@@ -77,8 +77,8 @@ public final class QuorateBuilder {
         return this;
     }
 
-    /// Adds transactions and queries that clients may call: see [Quorate#register]. Of two with one
-    /// name, the later one counts.
+    /// Adds transactions and queries that clients may call: see [Quorate#register(Procedures)]. Of
+    /// two with one name, the later one counts.
     public QuorateBuilder procedures(Procedures offered) {
         procedures = procedures == null ? offered : procedures.and(offered);
         return this;

@@ -5,6 +5,8 @@ import dev.quorate.admin.NodeMetrics;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.entity.TaskHandler;
+import dev.quorate.entity.Tasks;
 import dev.quorate.listener.QuorateListener;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.node.PendingNode;
@@ -26,7 +28,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -36,6 +42,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportSelector;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.util.ClassUtils;
 
@@ -109,6 +116,43 @@ public class QuorateNodeAutoConfiguration {
         static StateMachineFactory of(List<Entity<?>> entities) {
             return Entities.of(entities.toArray(new Entity<?>[0]));
         }
+    }
+
+    /// Registers the beans that are [TaskHandler]s or [Tasks]. That follows the creation of all
+    /// beans, so they may depend on the node.
+    @Bean
+    SmartInitializingSingleton quorateTasks(Quorate node, ConfigurableListableBeanFactory beans) {
+        return () -> {
+            Tasks all = beans.getBeanProvider(Tasks.class).stream().reduce(Tasks.of(), Tasks::and);
+            for (String name : beans.getBeanNamesForType(TaskHandler.class)) {
+                all = withHandler(all, name, beans);
+            }
+            if (!all.byName().isEmpty()) {
+                node.register(all);
+            }
+        };
+    }
+
+    @SuppressWarnings("unchecked") // the class is the handler's type argument
+    private static Tasks withHandler(
+            Tasks tasks, String name, ConfigurableListableBeanFactory beans) {
+        TaskHandler<Object> handler = beans.getBean(name, TaskHandler.class);
+        Class<?> type = taskOf(ResolvableType.forClass(AopUtils.getTargetClass(handler)));
+        if (type == null && beans.containsBeanDefinition(name)) {
+            type = taskOf(beans.getMergedBeanDefinition(name).getResolvableType());
+        }
+        if (type == null) {
+            throw new IllegalStateException(
+                    "the bean "
+                            + name
+                            + " does not name its task: declare it as TaskHandler<YourTask>");
+        }
+        return tasks.on(type, handler);
+    }
+
+    private static @Nullable Class<?> taskOf(ResolvableType handler) {
+        Class<?> type = handler.as(TaskHandler.class).resolveGeneric(0);
+        return Object.class.equals(type) ? null : type;
     }
 
     /// The node closes it.

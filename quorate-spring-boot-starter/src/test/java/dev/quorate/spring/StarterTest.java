@@ -7,7 +7,10 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.admin.NodeMetrics;
 import dev.quorate.client.QuorateClient;
 import dev.quorate.entity.Entity;
+import dev.quorate.entity.Task;
+import dev.quorate.entity.TaskHandler;
 import dev.quorate.message.Write;
+import dev.quorate.node.EntityRef;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.node.Quorate;
 import dev.quorate.transport.ClusterSecret;
@@ -86,7 +89,35 @@ class StarterTest {
         @Bean
         Entity<Long> counter() {
             return Entity.of("counter", 0L)
-                    .onWrite(Add.class, (count, add) -> count.set(count.get() + add.amount()));
+                    .onWrite(Add.class, (count, add) -> count.set(count.get() + add.amount()))
+                    .onWrite(
+                            AddLater.class,
+                            (count, add) ->
+                                    count.start(add.doubled() ? new Twice() : new Single()));
+        }
+
+        /// It depends on the node, which must not depend on it.
+        @Bean
+        TaskHandler<Single> single(Quorate node) {
+            return (task, input) -> new Add(node.view().ready() ? 1 : 0);
+        }
+
+        @Bean
+        Doubler doubler() {
+            return new Doubler();
+        }
+    }
+
+    record AddLater(boolean doubled) implements Write<String> {}
+
+    record Single() {}
+
+    record Twice() {}
+
+    static class Doubler implements TaskHandler<Twice> {
+        @Override
+        public Write<?> run(Task task, Twice input) {
+            return new Add(2);
         }
     }
 
@@ -344,5 +375,16 @@ class StarterTest {
             first.destroy();
             second.destroy();
         }
+    }
+
+    @Test
+    void beansRunTasks() {
+        EntityRef counter =
+                NODES.get(0)
+                        .getBean(Quorate.class)
+                        .entity(NODES.get(0).getBean(Entity.class), "tasks");
+        counter.ask(new AddLater(false));
+        counter.ask(new AddLater(true));
+        await().atMost(Duration.ofMinutes(1)).until(() -> counter.ask(new Add(0)) == 3);
     }
 }

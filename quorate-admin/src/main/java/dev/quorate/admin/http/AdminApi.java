@@ -185,6 +185,44 @@ public final class AdminApi {
                             EntitiesService.FailedTimersDocument.class,
                             "Lists the timers of a type that fail");
 
+    public static final AdminRoute<NoFields, OutboxService.OutboxDocument> OUTBOX =
+            get(
+                    "/v1/outbox",
+                    VIEWER,
+                    OutboxService.OutboxDocument.class,
+                    "Backlog of messages and tasks, and the oldest ones that fail");
+    public static final AdminRoute<AdminRequests.OutboxSelection, OutboxService.ItemsDocument>
+            OUTBOX_ITEMS =
+                    post(
+                            "/v1/outbox/items",
+                            ADMIN,
+                            AdminRequests.OutboxSelection.class,
+                            OutboxService.ItemsDocument.class,
+                            "Lists tasks, queues of messages, and items that are kept aside");
+    public static final AdminRoute<AdminRequests.OutboxItemSelection, OutboxService.ChangedDocument>
+            OUTBOX_RETRY =
+                    post(
+                            "/v1/outbox/retry",
+                            ADMIN,
+                            AdminRequests.OutboxItemSelection.class,
+                            OutboxService.ChangedDocument.class,
+                            "Tries an item again now");
+    public static final AdminRoute<AdminRequests.OutboxItemSelection, OutboxService.ChangedDocument>
+            OUTBOX_DROP =
+                    post(
+                            "/v1/outbox/drop",
+                            ADMIN,
+                            AdminRequests.OutboxItemSelection.class,
+                            OutboxService.ChangedDocument.class,
+                            "Removes an item; of a queue that fails, its first message");
+    public static final AdminRoute<NoFields, OutboxService.ChangedDocument> OUTBOX_RESUME =
+            post(
+                    "/v1/outbox/resume",
+                    ADMIN,
+                    NoFields.class,
+                    OutboxService.ChangedDocument.class,
+                    "Lets tasks run after a restore or recovery");
+
     public static final AdminRoute<NoFields, LocksService.LocksDocument> LOCKS =
             get(
                             "/v1/locks",

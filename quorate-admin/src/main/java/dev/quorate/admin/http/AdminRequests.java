@@ -53,6 +53,19 @@ public final class AdminRequests {
             @Doc(value = "name of the type", required = true) @Nullable String type,
             @Doc("timers to list; 100 by default") @Nullable Integer limit) {}
 
+    /// Body of [AdminApi#OUTBOX_ITEMS].
+    public record OutboxSelection(
+            @Doc("only senders of this type") @Nullable String type,
+            @Doc("only senders with this key") @Nullable String key,
+            @Doc("only items that fail, or wait for an operator") @Nullable Boolean failing,
+            @Doc("items to list; 100 by default") @Nullable Integer limit) {}
+
+    /// Body of [AdminApi#OUTBOX_RETRY] and [AdminApi#OUTBOX_DROP].
+    public record OutboxItemSelection(
+            @Doc(value = "type of the sender", required = true) @Nullable String type,
+            @Doc(value = "key of the sender", required = true) @Nullable String key,
+            @Doc(value = "as listed", required = true) @Nullable String id) {}
+
     /// Body of [AdminApi#ENTITY_SHOW] and [AdminApi#ENTITY_DELETE].
     public record EntitySelection(
             @Doc(value = "name of its type", required = true) @Nullable String type,

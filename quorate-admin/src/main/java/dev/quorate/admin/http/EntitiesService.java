@@ -2,6 +2,7 @@ package dev.quorate.admin.http;
 
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.LogTime;
+import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
@@ -65,6 +66,7 @@ public final class EntitiesService implements HttpService {
         try {
             return new EntitiesDocument(
                     node.entityClient().sizes().entrySet().stream()
+                            .filter(one -> !OutboxReport.isOfOutbox(one.getKey()))
                             .map(one ->
                                     new ListedType(
                                             one.getKey(),
@@ -136,7 +138,7 @@ public final class EntitiesService implements HttpService {
         return which.type();
     }
 
-    private static <T> T attempt(String otherwise, Supplier<T> action) throws IOException {
+    static <T> T attempt(String otherwise, Supplier<T> action) throws IOException {
         try {
             return action.get();
         } catch (EntityException | RejectedException | IllegalArgumentException failure) {

@@ -2,6 +2,7 @@ package dev.quorate.admin.metrics;
 
 import dev.quorate.admin.backup.ArchiveProgress;
 import dev.quorate.entity.EntitySize;
+import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.NodeStatus;
@@ -35,6 +36,7 @@ public record NodeFigures(
         QueryStatus queries,
         ServiceSizes services,
         Map<String, EntitySize> entities,
+        OutboxReport outbox,
         @Nullable Instant certificateEnd,
         ProblemList problems,
         @Nullable Instant lastBackup) {

@@ -1,6 +1,7 @@
 package dev.quorate.admin.metrics;
 
 import dev.quorate.entity.EntitySize;
+import dev.quorate.entity.wire.OutboxReport;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
@@ -32,7 +33,47 @@ final class ServiceMetrics {
                             "quorate_entity_bytes",
                             "Size of the keys, values and elements of these entities, without"
                                     + " compression.",
-                            EntitySize::bytes));
+                            EntitySize::bytes),
+                    new Metric(
+                            "quorate_outbox_items",
+                            Metric.Kind.GAUGE,
+                            List.of("type", "kind"),
+                            "Messages and tasks in the outboxes of a type, in the replicas of this"
+                                    + " node.",
+                            from ->
+                                    from.outbox().backlog().stream()
+                                            .map(one ->
+                                                    Metric.Sample.of(
+                                                            one.count(), one.type(), one.kind()))
+                                            .toList()),
+                    new Metric(
+                            "quorate_outbox_failing_items",
+                            Metric.Kind.GAUGE,
+                            List.of("type"),
+                            "Tasks and queues among them that fail, or wait for an operator.",
+                            from ->
+                                    from.outbox().failing().stream()
+                                            .map(one ->
+                                                    Metric.Sample.of(
+                                                            one.count(), one.oldest().type()))
+                                            .toList()),
+                    new Metric(
+                            "quorate_outbox_oldest_failing_timestamp_seconds",
+                            Metric.Kind.GAUGE,
+                            List.of("type"),
+                            "When the oldest of those was sent or started.",
+                            from ->
+                                    from.outbox().failing().stream()
+                                            .map(one ->
+                                                    Metric.Sample.of(
+                                                            one.oldest().createdMicros() / 1e6,
+                                                            one.oldest().type()))
+                                            .toList()),
+                    Metric.gauge(
+                            "quorate_outbox_delay_seconds",
+                            "How long the oldest message or task that this node should start has"
+                                    + " been due.",
+                            from -> from.outbox().delayMicros() / 1e6));
 
     private ServiceMetrics() {}
 
@@ -44,6 +85,7 @@ final class ServiceMetrics {
                 help,
                 from ->
                         from.entities().entrySet().stream()
+                                .filter(one -> !OutboxReport.isOfOutbox(one.getKey()))
                                 .map(one ->
                                         Metric.Sample.of(
                                                 figure.applyAsLong(one.getValue()), one.getKey()))

@@ -128,6 +128,7 @@ public final class RecoverCommand implements Callable<Integer> {
             List<Path> copies = recovery.apply(System.currentTimeMillis());
             print(isJson, "Recovered: start the nodes, then join new ones.");
             copies.forEach(copy -> print(isJson, "The state before is in " + copy + "."));
+            print(isJson, "Tasks of entities wait until `quorate outbox --resume`.");
         } else if (recovery.isBegun()) {
             print(isJson, "A recovery was interrupted: complete it with --apply.");
         } else if (document.needed()) {

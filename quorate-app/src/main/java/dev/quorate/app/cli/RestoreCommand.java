@@ -103,7 +103,22 @@ public final class RestoreCommand implements Callable<Integer> {
         RestoreSource body =
                 new RestoreSource(
                         address.location(), time, keyFile == null ? null : address.keyFile());
-        return BackupCommand.run(options, AdminApi.RESTORE, body, address.location());
+        int status = BackupCommand.run(options, AdminApi.RESTORE, body, address.location());
+        reportPause();
+        return status;
+    }
+
+    private void reportPause() {
+        try {
+            options.errors()
+                    .print(
+                            OutboxCommand.pauseIn(
+                                    options.first(
+                                            (client, node) -> client.call(node, AdminApi.OUTBOX))));
+            options.errors().flush();
+        } catch (CommandFailure _) {
+            // a node of an earlier release has no tasks
+        }
     }
 
     private void verify(TargetAddress address) throws IOException {

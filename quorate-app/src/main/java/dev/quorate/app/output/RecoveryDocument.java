@@ -170,7 +170,8 @@ public record RecoveryDocument(
         int more = locks.size() - LISTED_MAX;
         return "\n"
                 + "Transactions across groups may be partial where writes may be missing: check"
-                + " the data that they change. All locks end.\n"
+                + " the data that they change. Messages between entities may be lost or repeated"
+                + " there. All locks end.\n"
                 + (locks.isEmpty() ? "" : "\n" + SecurityTables.table(rows))
                 + (more > 0 ? "and " + more + " more (-o json)\n" : "");
     }

@@ -5,8 +5,10 @@ import dev.quorate.metadata.MetadataOutcome;
 import dev.quorate.metadata.MetadataOutcome.Rejected;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RestoreStep;
+import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.types.ClusterFeature;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +23,15 @@ public final class RestoreRules {
             return new Rejected(MetadataOutcome.Code.CONFLICT, refusal);
         }
         boolean begins = next.stage() == RestoreState.Stage.CLOSING;
+        MetadataEntry stored =
+                (begins ? new RestoreState(next.name(), draft.index, next.stage()) : next).stored();
+        boolean pausesTasks =
+                next.stage() == RestoreState.Stage.LOADING
+                        && ClusterFeature.OUTBOX.isIn(draft.version);
         return draft.apply(
-                (begins ? new RestoreState(next.name(), draft.index, next.stage()) : next).stored(),
+                pausesTasks
+                        ? new MetadataEntry.Batch(List.of(stored, TaskPause.after("a restore")))
+                        : stored,
                 0);
     }
 

@@ -67,8 +67,8 @@ final class CallGuard {
                         "a handler of "
                                 + type
                                 + " has called the cluster, but may run several times: use a"
-                                + " transaction to change several entities, or let the caller send"
-                                + " the next message");
+                                + " transaction to change several entities, or send a message or"
+                                + " start a task with its handle");
             });
         }
     }

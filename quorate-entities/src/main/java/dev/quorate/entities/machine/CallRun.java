@@ -11,6 +11,7 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.types.Bytes;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// One run of a message or timer on the leader. It uses nothing of the lane but its [LaneCall], so
 /// it may end on another thread.
@@ -32,19 +33,29 @@ record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long expected, 
 
     /// Runs a message.
     Ending write(EntityRequest.Call call) {
+        return run(
+                () -> "the message " + call.message(),
+                () -> {
+                    var _ = handlers.of(call);
+                    return writes().apply(call, micros);
+                });
+    }
+
+    /// Changes an item of an outbox.
+    Ending change(EntityRequest.Outbox request) {
+        return run(
+                request::id,
+                () ->
+                        new OutboxWrites(handlers, draft, Handlers.Place.LEADER, notes)
+                                .apply(request, micros));
+    }
+
+    private Ending run(Supplier<String> what, Supplier<EntityResult> write) {
         try {
-            var _ = handlers.of(call);
-            try {
-                return ended(writes().apply(call, micros));
-            } catch (VirtualMachineError | LinkageError ofJvm) {
-                // outside the handler, as in the constructor of the message
-                return failed(
-                        Handlers.threw(
-                                        "the message " + call.message(),
-                                        ofJvm,
-                                        Handlers.Place.LEADER)
-                                .cause());
-            }
+            return ended(write.get());
+        } catch (VirtualMachineError | LinkageError ofJvm) {
+            // outside the handler, as in the constructor of the message
+            return failed(Handlers.threw(what.get(), ofJvm, Handlers.Place.LEADER).cause());
         } catch (UnknownCommand unknown) {
             // another leader may have the message, or the version of the entity
             return new Rejected(

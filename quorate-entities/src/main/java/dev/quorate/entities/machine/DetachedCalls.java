@@ -17,17 +17,17 @@ final class DetachedCalls {
     private static final int THREADS_MAX = 256;
     private static final int LISTED_MAX = 8;
 
-    private static final Executor SCAN_THREADS =
+    private static final Executor THREADS =
             Executors.newCachedThreadPool(
-                    Thread.ofPlatform().name("quorate-ask-each").daemon().factory());
+                    Thread.ofPlatform().name("quorate-handler").daemon().factory());
 
     private final Queue<LaneCall> running = new ConcurrentLinkedQueue<>();
 
     /// Runs the last step of a detached call; a simulator delays it.
     volatile Executor endings = Runnable::run;
 
-    /// Runs the handlers of a [ScanCalls]; a simulator runs them at once.
-    volatile Executor scans = SCAN_THREADS;
+    /// Runs the handlers of scans, deliveries and tasks; a simulator runs them at once.
+    volatile Executor threads = THREADS;
 
     void add(LaneCall call) {
         running.add(call);
@@ -60,6 +60,12 @@ final class DetachedCalls {
                 EntityException.Kind.HANDLER_FAILED,
                 "the handler for %s is not run, because %s has not returned; see `quorate health`"
                         .formatted(subject.what(), calls));
+    }
+
+    /// Whether a call for the same key and class of messages has exceeded its time, and still runs.
+    boolean hangs(LaneCall.Subject subject) {
+        return running.stream()
+                .anyMatch(call -> call.isAbandoned() && call.subject.equals(subject));
     }
 
     /// Whether a call for the same key and class of messages runs.

@@ -10,7 +10,6 @@ import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.KeySlot;
 import java.util.List;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -26,17 +25,10 @@ final class EntityCopy implements EntityHost.Copy {
     EntityCopy(Handlers handlers, TimerNotes notes, SlotAccess access) {
         this.handlers = handlers;
         this.access = access;
-        RowWorkspace copy = new RowWorkspace(access, null);
-        rows = copy;
-        EntityStore store =
-                new KeyspaceStore(
-                        copy.keys(),
-                        (name, _) -> copy.newStamps(name.slot(), 1),
-                        name ->
-                                handlers.context()
-                                        .get()
-                                        .growthRefusal(KeySlot.vshardOfSlot(name.slot())));
-        writes = new EntityWrites(handlers, store, Handlers.Place.COPY, notes);
+        rows = new RowWorkspace(access, null);
+        writes =
+                new EntityWrites(
+                        handlers, KeyspaceStore.of(rows, handlers), Handlers.Place.COPY, notes);
     }
 
     @Override

@@ -11,16 +11,19 @@ import dev.quorate.kv.engine.RowSource;
 import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.keyspace.OutboxIndex;
 import dev.quorate.kv.keyspace.SlotRevisions;
 import dev.quorate.kv.machine.FrozenRows;
 import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,7 @@ final class EntityEvaluator implements EffectEvaluator {
     private static final long TIMER_LIMIT_NANOS = 30_000_000_000L;
 
     private final EntityMachine machine;
+    private final GroupId group;
     private final Handlers handlers;
     private final NodeHandlers node;
     private final int partBytes;
@@ -71,8 +75,14 @@ final class EntityEvaluator implements EffectEvaluator {
     private record Blocked(Started started, LaneCalls.Detached call, List<Work> waiting) {}
 
     /// @param partBytes see [RowEffect#PART_BYTES]
-    EntityEvaluator(EntityMachine machine, Handlers handlers, NodeHandlers node, int partBytes) {
+    EntityEvaluator(
+            EntityMachine machine,
+            GroupId group,
+            Handlers handlers,
+            NodeHandlers node,
+            int partBytes) {
         this.machine = machine;
+        this.group = group;
         this.handlers = handlers;
         this.node = node;
         this.partBytes = partBytes;
@@ -149,6 +159,13 @@ final class EntityEvaluator implements EffectEvaluator {
     }
 
     private void findTimers() {
+        BiConsumer<GroupId, List<OutboxIndex.Ticket>> dispatcher = node.dispatcher().get();
+        if (dispatcher != null && handlers.context().get().whySuspended().isEmpty()) {
+            List<OutboxIndex.Ticket> due = keys().entities().takeDue(nextMicros);
+            if (!due.isEmpty()) {
+                dispatcher.accept(group, due);
+            }
+        }
         queue.addFirst(new EndTimers());
         keys().entities()
                 .allDue(nextMicros, TIMERS_MAX)
@@ -189,14 +206,30 @@ final class EntityEvaluator implements EffectEvaluator {
         } else if ((!session.isEmpty() && (overlay.has(session) || isApplied.test(session)))
                 || !keys().entities().isFree(slot)) {
             results.add(new Evaluation.Skipped(input.requestId()));
-        } else if (!(message.request() instanceof EntityRequest.Call call)) {
-            start(new Started(message, name), slot, "a deletion", input.deadlineNanos());
-        } else if (isOverdue(name, slot, message.firedMicros())) {
-            queue.addFirst(new Message(input, call, nextMicros));
+        } else if (runsHandler(message.request()) && isOverdue(name, slot, message.firedMicros())) {
+            queue.addFirst(new Message(input, message.request(), nextMicros));
             queue.addFirst(new Timer(name));
         } else {
-            start(new Started(message, name), slot, machine.whatOf(call), input.deadlineNanos());
+            start(
+                    new Started(message, name),
+                    slot,
+                    whatOf(message.request()),
+                    input.deadlineNanos());
         }
+    }
+
+    private static boolean runsHandler(EntityRequest request) {
+        return request instanceof EntityRequest.Call
+                || (request instanceof EntityRequest.Outbox outbox && outbox.runsHandler());
+    }
+
+    private String whatOf(EntityRequest request) {
+        if (request instanceof EntityRequest.Call call) {
+            return handlers.whatOf(call);
+        }
+        return runsHandler(request)
+                ? "the end of a task of entity " + request.type()
+                : "a change without a handler";
     }
 
     /// A timer that has just run may have set itself again, which must not starve the write.
@@ -258,6 +291,9 @@ final class EntityEvaluator implements EffectEvaluator {
     private static CallRun.Ending execute(Started started, CallRun run) {
         if (!(started.work() instanceof Message message)) {
             return run.fire(started.name());
+        }
+        if (message.request() instanceof EntityRequest.Outbox change) {
+            return run.change(change);
         }
         return message.request() instanceof EntityRequest.Call call
                 ? run.write(call)
@@ -344,7 +380,7 @@ final class EntityEvaluator implements EffectEvaluator {
     /// A call for the present query.
     LaneCall newRead(EntityRequest.Call call, RowSource rows, Supplier<LaneCall.View> freezer) {
         LaneCall.Subject subject =
-                new LaneCall.Subject(EntityName.of(call.type(), call.key()), machine.whatOf(call));
+                new LaneCall.Subject(EntityName.of(call.type(), call.key()), handlers.whatOf(call));
         return new LaneCall(subject, /* isRead= */ true, rows, freezer, readDeadlineNanos);
     }
 

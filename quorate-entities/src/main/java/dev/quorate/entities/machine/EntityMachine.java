@@ -5,10 +5,11 @@ import dev.quorate.boundary.UserCode;
 import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.effect.Revision;
 import dev.quorate.entity.EntitySize;
-import dev.quorate.entity.EntityType;
 import dev.quorate.entity.EntityView;
 import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.kv.engine.RowSource;
+import dev.quorate.kv.keyspace.EntityRows;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.kv.machine.FrozenRows;
@@ -36,6 +37,7 @@ public final class EntityMachine extends RowMachine
     private final DetachedCalls detached;
     private final EntityEvaluator evaluator;
     private final Consumer<EntityMachine> onClose;
+    private volatile List<OutboxItem> oldestFailures = List.of();
 
     /// @param partBytes see [RowEffect#PART_BYTES]
     EntityMachine(
@@ -69,7 +71,7 @@ public final class EntityMachine extends RowMachine
         code = links.code;
         handlers = links.handlers(node);
         detached = node.detached();
-        evaluator = new EntityEvaluator(this, handlers, node, partBytes);
+        evaluator = new EntityEvaluator(this, setup.group(), handlers, node, partBytes);
         links.machine.set(this);
     }
 
@@ -98,6 +100,7 @@ public final class EntityMachine extends RowMachine
     @Override
     public void restore(long index, SnapshotReader in) {
         evaluator.reset();
+        keys().entities().outbox().abandon();
         super.restore(index, in);
     }
 
@@ -113,11 +116,20 @@ public final class EntityMachine extends RowMachine
         requireKept();
     }
 
-    /// Names the message of a call, such as `the message Add of entity counter`.
-    String whatOf(EntityRequest.Call call) {
-        EntityType type = handlers.types().get(call.type());
-        EntityType.Handler handler = type == null ? null : type.handlers().get(call.message());
-        return handler == null ? "an unknown message" : handler.messages().what();
+    /// The oldest failing item of each type of senders, after the last batch. Any thread.
+    public List<OutboxItem> oldestFailures() {
+        return oldestFailures;
+    }
+
+    /// The lane asks this after each batch.
+    @Override
+    public long tickAtMicros() {
+        EntityRows rows = keys().entities();
+        oldestFailures =
+                rows.outbox().oldestFailures().stream()
+                        .flatMap(mark -> OutboxLayout.describe(mark, rows::head).stream())
+                        .toList();
+        return super.tickAtMicros();
     }
 
     /// Executes a read on the lane, at the present time.
@@ -188,6 +200,7 @@ public final class EntityMachine extends RowMachine
     @Override
     public void destroy() {
         evaluator.calls.close();
+        keys().entities().outbox().abandon();
         super.destroy();
     }
 
@@ -195,6 +208,7 @@ public final class EntityMachine extends RowMachine
     public void close() {
         onClose.accept(this);
         evaluator.calls.close();
+        keys().entities().outbox().abandon();
         super.close();
     }
 }

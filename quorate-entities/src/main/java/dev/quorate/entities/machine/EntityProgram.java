@@ -45,7 +45,7 @@ final class EntityProgram implements RowProgram {
     @Override
     public Bytes apply(StateMachine.Command command) {
         EntityRequest request = EntityRequest.decode(command.command());
-        if (request instanceof EntityRequest.Delete) {
+        if (request instanceof EntityRequest.Delete || request instanceof EntityRequest.Outbox) {
             return EffectCommands.STALE;
         }
         if (!(request instanceof EntityRequest.Call call)) {
@@ -76,8 +76,8 @@ final class EntityProgram implements RowProgram {
                             .next(Bytes.utf8(follow.key()), follow.request(), keys.status().index())
                             .encode();
             case EntityRequest.Locate _ -> Bytes.EMPTY;
-            case EntityRequest.Delete _ ->
-                    throw new IllegalArgumentException("a deletion is no query");
+            case EntityRequest.Delete _, EntityRequest.Outbox _ ->
+                    throw new IllegalArgumentException("a change is no query");
         };
     }
 

@@ -1,7 +1,7 @@
 package dev.quorate.entities.machine;
 
 import dev.quorate.entity.EntitySize;
-import dev.quorate.kv.keyspace.EntityHead;
+import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
@@ -11,14 +11,17 @@ import dev.quorate.query.ScanOperation;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
 import dev.quorate.types.VShardSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// The functions with which a node reads the entities of all groups.
 final class EntityQueries {
@@ -33,14 +36,33 @@ final class EntityQueries {
 
     /// See [EntityHost#keys].
     static final ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> KEYS =
-            new Heads("quorate.entities.keys", type -> type, _ -> Bytes.EMPTY);
+            new Heads("quorate.entities.keys", type -> type, (_, _, _) -> Bytes.EMPTY);
 
     /// See [EntityHost#failedTimers].
     static final ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> FAILED_TIMERS =
             new Heads(
                     "quorate.entities.failed-timers",
                     EntityName::failedTimersOf,
-                    head -> Objects.requireNonNull(head.value()));
+                    (_, head, _) -> Objects.requireNonNull(head.value()));
+
+    /// Lists the rows of a type in outboxes, each as an encoded [OutboxItem].
+    static final ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> OUTBOX =
+            new Heads(
+                    "quorate.entities.outbox",
+                    type -> type,
+                    (name, _, heads) -> OutboxLayout.describe(name, heads).orElseThrow().encode());
+
+    /// The oldest failing items of each group, encoded; the request is ignored.
+    static final GatherOperation<FrozenEntities, Long, List<Bytes>> OLDEST_FAILURES =
+            ofMachines(
+                    "quorate.entities.oldest-failures",
+                    machine -> machine.oldestFailures().stream().map(OutboxItem::encode));
+
+    /// The types of all stored rows, in UTF-8; the request is ignored.
+    static final GatherOperation<FrozenEntities, Long, List<Bytes>> TYPES =
+            ofMachines(
+                    "quorate.entities.types",
+                    machine -> machine.sizes().keySet().stream().map(Bytes::utf8));
 
     /// See [EntityHost#sizesOfGroups].
     static final GatherOperation<GroupState, Long, SortedMap<String, EntitySize>> SIZES =
@@ -75,7 +97,7 @@ final class EntityQueries {
 
     /// @param storedType gives the type of the listed heads from that in the request
     private record Heads(
-            String name, UnaryOperator<String> storedType, Function<EntityHead, Bytes> valueOf)
+            String name, UnaryOperator<String> storedType, FrozenEntities.Listing valueOf)
             implements ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> {
         @Override
         public Class<FrozenEntities> viewType() {
@@ -100,6 +122,18 @@ final class EntityQueries {
     }
 
     private EntityQueries() {}
+
+    private static GatherOperation<FrozenEntities, Long, List<Bytes>> ofMachines(
+            String name, Function<EntityMachine, Stream<Bytes>> values) {
+        return GatherOperation.of(
+                name,
+                FrozenEntities.class,
+                Formats.LONG,
+                Formats.of(BytesWriter::list, BytesReader::list),
+                (view, _, _, _) -> values.apply(view.machine).toList(),
+                (_, left, right) ->
+                        Stream.concat(left.stream(), right.stream()).distinct().toList());
+    }
 
     private static SortedMap<String, EntitySize> readSizes(BytesReader in) {
         SortedMap<String, EntitySize> sizes = new TreeMap<>();

@@ -5,6 +5,7 @@ import dev.quorate.api.UnknownCommand;
 import dev.quorate.entities.machine.Handlers.Place;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityException.Kind;
+import dev.quorate.entity.EntityHandle;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityRequest.Call;
@@ -22,7 +23,10 @@ import dev.quorate.types.Hash64;
 import dev.quorate.types.KeySlot;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Applies writes and timers to rows, each completely or not at all (rule K2). Not thread-safe.
@@ -35,7 +39,10 @@ final class EntityWrites {
     private final Place place;
     private final TimerNotes notes;
 
-    // the work of the present tick
+    private final OutboxRows outbox;
+    private boolean limitsOutbox = true;
+
+    // the work of the present tick or delivery
     private long usedBytes;
     private int newCollections;
 
@@ -44,6 +51,17 @@ final class EntityWrites {
         this.store = store;
         this.place = place;
         this.notes = notes;
+        outbox = new OutboxRows(store);
+    }
+
+    /// For deliveries and results, or two full outboxes would wait for each other (rule M9).
+    EntityWrites withoutOutboxLimit() {
+        limitsOutbox = false;
+        return this;
+    }
+
+    long usedBytes() {
+        return usedBytes;
     }
 
     /// Executes a write, unless its idempotency key has a result.
@@ -104,37 +122,68 @@ final class EntityWrites {
     }
 
     private EntityResult execute(Call call, EntityName name, long micros) {
+        return execute(
+                name,
+                call.version(),
+                handle -> handlers.execute(call, handle, place),
+                reply -> EventContent.written(call, micros, reply),
+                micros);
+    }
+
+    /// Executes a handler without a message. Watches see it like a timer.
+    ///
+    /// @throws RejectedException like [#apply]
+    EntityResult handle(
+            EntityName name, String what, Consumer<EntityHandle<Object>> handler, long micros) {
+        return execute(
+                name,
+                1,
+                handle -> handlers.execute(what, handler, handle, place),
+                _ -> EventContent.fired(name.type(), micros),
+                micros);
+    }
+
+    /// @param version of the type, for which the sender has waited
+    /// @param eventOf gets the reply
+    private EntityResult execute(
+            EntityName name,
+            int version,
+            Function<WriteHandle, EntityResult> handler,
+            UnaryOperator<Bytes> eventOf,
+            long micros) {
         EntityHead head = store.head(name);
         // on the leader, the timer is an effect of its own
         if (head.timerMicros() <= micros && place != Place.LEADER) {
             head = fire(name, head, micros);
         }
         WriteHandle handle = open(name, head, micros);
-        handle.needs(call.version());
-        EntityResult result = store.atomically(() -> handlers.execute(call, handle, place));
+        handle.needs(version);
+        EntityResult result = store.atomically(() -> handler.apply(handle));
+        usedBytes += place == Place.DELIVERY ? handle.guard.usedBytes() : 0;
         if (result instanceof EntityResult.Value(Bytes reply)) {
-            EntityHead next = handle.head();
-            // a transaction waits for the version itself; the sender has waited for that of the
-            // call
+            // a transaction waits for the version itself
             int known =
-                    place == Place.LEADER
-                            ? Math.max(head.version(), call.version())
-                            : next.version();
-            RejectedException obstacle = obstacle(name, head, next, known);
+                    place == Place.LEADER || place == Place.DELIVERY
+                            ? Math.max(head.version(), version)
+                            : handle.head().version();
+            RejectedException obstacle = obstacle(handle, head, known);
             if (obstacle != null) {
                 throw obstacle;
             }
-            replace(name, head, next);
-            store.report(name, EventContent.written(call, micros, reply));
+            replace(name, head, handle.head());
+            outbox.add(name, handle.outgoing, micros);
+            store.report(name, eventOf.apply(reply));
         }
         return result;
     }
 
-    /// Why a handler's changes cannot be stored now (rules E10 and E12); null if they can.
+    /// Why a handler's changes cannot be stored now (rules E10, E12 and M9); null if they can.
     ///
     /// @param activeVersion a version of the type that is known to be active
     private @Nullable RejectedException obstacle(
-            EntityName name, EntityHead old, EntityHead next, int activeVersion) {
+            WriteHandle handle, EntityHead old, int activeVersion) {
+        EntityName name = handle.name;
+        EntityHead next = handle.head();
         if (next.version() > activeVersion
                 && !handlers.context().get().isActive(name.type(), next.version())) {
             return rejection(
@@ -142,7 +191,20 @@ final class EntityWrites {
                     "the handler stores a field of version %d of entity %s, which is not active yet: complete the rollout, or let the handler ask isActive(%d) first"
                             .formatted(next.version(), name.type(), next.version()));
         }
-        String full = sizeOf(next) > sizeOf(old) ? store.growthRefusal(name) : null;
+        if (handle.outgoing.awaitsHandlers()) {
+            return rejection(
+                    Outcome.Code.UNSUPPORTED,
+                    "the handler starts a task on a node that has registered none: call register"
+                            + " with Tasks on every node");
+        }
+        boolean sends = !handle.outgoing.entries().isEmpty();
+        if (sends && limitsOutbox && outbox.isFull(name, handle.outgoing)) {
+            return rejection(
+                    Outcome.Code.OVERLOADED,
+                    "the outbox of entity %s, %s is full: retry later, and see `quorate outbox`"
+                            .formatted(name.type(), Handlers.keyOf(name)));
+        }
+        String full = sends || sizeOf(next) > sizeOf(old) ? store.growthRefusal(name) : null;
         return full == null ? null : rejection(Outcome.Code.OVERLOADED, full);
     }
 
@@ -176,6 +238,7 @@ final class EntityWrites {
         head.parts()
                 .forEach(part -> store.removeLater(name.slot() / KeySlot.PER_VSHARD, part.stamp()));
         replace(name, head, EntityHead.ABSENT);
+        outbox.deleted(name);
         return !head.isAbsent();
     }
 
@@ -214,6 +277,7 @@ final class EntityWrites {
         // a transaction of an older cluster treats timers as its log does
         boolean retries =
                 place == Place.LEADER
+                        || place == Place.DELIVERY
                         || (place == Place.COPY && handlers.context().get().hasEffects());
         EntityHead next = head.withTimer(Cell.NEVER);
         WriteHandle handle;
@@ -236,6 +300,7 @@ final class EntityWrites {
         switch (result) {
             case EntityResult.Value _ -> {
                 next = handle.head();
+                outbox.add(name, handle.outgoing, micros);
                 store.report(name, EventContent.fired(name.type(), micros));
             }
             case EntityResult.Failed(EntityException error) when retries -> {
@@ -258,7 +323,7 @@ final class EntityWrites {
             EntityResult result = handlers.fire(handle, place);
             RejectedException obstacle =
                     result instanceof EntityResult.Value
-                            ? obstacle(handle.name, head, handle.head(), head.version())
+                            ? obstacle(handle, head, head.version())
                             : null;
             return obstacle == null
                     ? result
@@ -300,6 +365,7 @@ final class EntityWrites {
                 version ->
                         place != Place.LOG
                                 && handlers.context().get().isActive(name.type(), version),
+                new Outgoing(handlers, place, micros),
                 micros);
     }
 }

@@ -33,7 +33,7 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
     private final DetachedCalls detached;
     private final FrozenRows frozen;
 
-    private final EntityMachine machine;
+    final EntityMachine machine;
     private final long micros;
     // this object, and the detached handlers that read it
     private final AtomicInteger users = new AtomicInteger(1);
@@ -83,19 +83,29 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
         return new Results(call.type(), heads -> calls.ask(heads, budget), mask, budget);
     }
 
+    /// Gives what is listed for a head.
+    interface Listing {
+        /// @param heads reads further ones
+        Bytes of(EntityName name, EntityHead head, Function<EntityName, EntityHead> heads);
+    }
+
+    private EntityHead head(EntityName name) {
+        return EntityHead.decode(frozen.view().get(frozen.rows().entity(name)));
+    }
+
     /// Lists the heads of a type, without its classes.
-    ///
-    /// @param valueOf gives what is listed for a head
     Iterator<Map.Entry<String, Bytes>> list(
-            String type, Function<EntityHead, Bytes> valueOf, VShardSet mask, Budget budget) {
+            String type, Listing valueOf, VShardSet mask, Budget budget) {
         return new Results(
                 type,
                 heads -> {
                     Map.Entry<Bytes, Bytes> head = heads.remove();
+                    EntityName name = Rows.entityOf(head.getKey());
                     return List.of(
                             Map.entry(
-                                    Rows.entityOf(head.getKey()).name().toUtf8(),
-                                    valueOf.apply(EntityHead.decode(head.getValue()))));
+                                    (name.isInOutbox() ? name.owner() : name).name().toUtf8(),
+                                    valueOf.of(
+                                            name, EntityHead.decode(head.getValue()), this::head)));
                 },
                 mask,
                 budget);

@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// @param types by name
 /// @param code receives the failures of handlers
 record Handlers(
-        Map<String, EntityType> types, Supplier<UserCode> code, Supplier<HandlerContext> context) {
+        Map<String, EntityType> types,
+        Supplier<UserCode> code,
+        Supplier<HandlerContext> context,
+        TaskCatalog tasks) {
     private static final int KEY_LENGTH_MAX = 100;
     private static final int DETAIL_LENGTH_MAX = 1_000;
 
@@ -46,7 +49,10 @@ record Handlers(
         /// On one replica, where a read may wait for a change.
         REPLICA,
         /// On a copy or a view, which does not change.
-        COPY
+        COPY,
+        /// On the copy of a transaction that delivers messages. It has no caller that waits for a
+        /// version, or reports a failure.
+        DELIVERY
     }
 
     /// @throws UnknownCommand if this program lacks it (rule K8)
@@ -68,6 +74,22 @@ record Handlers(
                             .formatted(call.message(), call.version(), type));
         }
         return handler;
+    }
+
+    /// Names the message of a call, such as `the message Add of entity counter`.
+    String whatOf(Call call) {
+        EntityType type = types.get(call.type());
+        EntityType.Handler handler = type == null ? null : type.handlers().get(call.message());
+        return handler == null ? "an unknown message" : handler.messages().what();
+    }
+
+    /// The message or task in an entity's outbox.
+    ///
+    /// @throws UnknownCommand if this program cannot read it
+    Object decode(EntityName owner, OutboxEntry entry) {
+        return entry.isTask()
+                ? tasks.decode(types.get(owner.type()), entry)
+                : of(entry.call()).messages().decode(entry.payload());
     }
 
     /// Opens an entity for a read.
@@ -148,6 +170,24 @@ record Handlers(
                     handler.accept(handle);
                     return Bytes.EMPTY;
                 });
+    }
+
+    /// Executes a handler that has no message and no reply.
+    EntityResult execute(
+            String what, Consumer<EntityHandle<Object>> handler, WriteHandle handle, Place place) {
+        EntityResult result =
+                run(
+                        what,
+                        handle,
+                        place,
+                        () -> {
+                            handler.accept(handle);
+                            return Bytes.EMPTY;
+                        });
+        if (result instanceof EntityResult.Failed(EntityException error)) {
+            report("Exception in " + what, handle.name, error);
+        }
+        return result;
     }
 
     /// The failure of a call whose entity this program cannot read (rule E10).
@@ -269,7 +309,7 @@ record Handlers(
                         failure));
     }
 
-    private static String shortened(String text) {
+    static String shortened(String text) {
         return text.substring(0, Math.min(text.length(), DETAIL_LENGTH_MAX));
     }
 

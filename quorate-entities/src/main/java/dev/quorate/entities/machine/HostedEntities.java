@@ -8,6 +8,9 @@ import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.HandlerReport;
+import dev.quorate.entity.wire.OutboxHost;
+import dev.quorate.entity.wire.OutboxItem;
+import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.kv.fetch.FetchedRows;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.machine.RowHost;
@@ -15,8 +18,11 @@ import dev.quorate.kv.machine.RowMachine;
 import dev.quorate.kv.machine.RowStorage;
 import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.kv.transfer.RowWrites;
+import dev.quorate.node.Cluster;
+import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.HandlerContext;
+import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.QueryFunction;
@@ -29,6 +35,7 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +58,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     private final NodeHandlers node;
     private volatile HandlerContext context = HandlerContext.ALONE;
     private volatile int partBytes = RowEffect.PART_BYTES;
+    private volatile @Nullable NodeOutbox outbox;
     private @Nullable RowStorage own;
     private boolean isClosed;
 
@@ -82,7 +90,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     public void simulate(int smallPartBytes, Executor endings) {
         partBytes = smallPartBytes;
         node.detached().endings = endings;
-        node.detached().scans = Runnable::run;
+        node.detached().threads = Runnable::run;
     }
 
     @Override
@@ -99,7 +107,8 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     public HandlerReport report() {
         List<HandlerReport.FailedTimers> timers = new ArrayList<>();
         String suffix = EntityName.failedTimersOf("");
-        sizes().forEach((name, size) -> {
+        SortedMap<String, EntitySize> sizes = sizes();
+        sizes.forEach((name, size) -> {
             if (name.endsWith(suffix) && size.count() > 0) {
                 String type = name.substring(0, name.length() - suffix.length());
                 timers.add(
@@ -107,7 +116,42 @@ public final class HostedEntities implements EntityHost, QueryProvider {
                                 type, size.count(), node.timers().latest(type)));
             }
         });
-        return new HandlerReport(node.detached().hung(), timers);
+        return new HandlerReport(node.detached().hung(), timers, outboxReport(sizes));
+    }
+
+    private OutboxReport outboxReport(SortedMap<String, EntitySize> sizes) {
+        Map<String, OutboxReport.Failing> failing = new TreeMap<>();
+        machines.stream()
+                .flatMap(machine -> machine.oldestFailures().stream())
+                .sorted(Comparator.comparingLong(OutboxItem::createdMicros))
+                .forEach(item -> {
+                    EntitySize marks =
+                            sizes.get(
+                                    EntityName.of(item.type(), "")
+                                            .inOutbox(EntityName.FAILING, "")
+                                            .type());
+                    if (marks != null) {
+                        failing.putIfAbsent(
+                                item.type(), new OutboxReport.Failing(marks.count(), item));
+                    }
+                });
+        NodeOutbox running = outbox;
+        return running == null
+                ? OutboxReport.NONE
+                : running.report(NodeOutbox.backlogIn(sizes), List.copyOf(failing.values()));
+    }
+
+    @Override
+    public OutboxHost startOutbox(Cluster cluster, ClientNode client, GroupZero zero) {
+        NodeOutbox started = new NodeOutbox(new OutboxPort(cluster, client, zero, node));
+        outbox = started;
+        node.dispatcher().set(started::take);
+        return started;
+    }
+
+    /// The outboxes of one machine outside a cluster, for a test.
+    public TestedOutbox testOutbox(EntityMachine machine, TestedOutbox.Log log) {
+        return new TestedOutbox(node, machine, log);
     }
 
     @Override
@@ -168,6 +212,9 @@ public final class HostedEntities implements EntityHost, QueryProvider {
             if (request instanceof EntityRequest.Delete) {
                 return ClusterFeature.ENTITY_EFFECTS.since();
             }
+            if (request instanceof EntityRequest.Outbox) {
+                return ClusterFeature.OUTBOX.since();
+            }
             boolean isWrite =
                     request instanceof EntityRequest.Call call
                             && node.reportingTo(() -> UserCode.UNREPORTED).of(call).isWrite();
@@ -191,7 +238,10 @@ public final class HostedEntities implements EntityHost, QueryProvider {
                                 EntityQueries.EACH,
                                 EntityQueries.SIZES,
                                 EntityQueries.KEYS,
-                                EntityQueries.FAILED_TIMERS));
+                                EntityQueries.FAILED_TIMERS,
+                                EntityQueries.OUTBOX,
+                                EntityQueries.OLDEST_FAILURES,
+                                EntityQueries.TYPES));
         if (store != null) {
             all.addAll(store.functions());
         }
@@ -282,6 +332,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
 
     @Override
     public synchronized void close() {
+        Optional.ofNullable(outbox).ifPresent(NodeOutbox::close);
         if (!isClosed && own != null) {
             own.close();
         }

@@ -2,12 +2,14 @@ package dev.quorate.entities.machine;
 
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.kv.engine.RowSource;
+import dev.quorate.kv.fetch.RowWorkspace;
 import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.KeyChanges;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,14 @@ record KeyspaceStore(
     /// Gives new collections their stamps.
     interface Stamps {
         long next(EntityName name, long micros);
+    }
+
+    /// The entities in the copy of a transaction.
+    static EntityStore of(RowWorkspace copy, Handlers handlers) {
+        return new KeyspaceStore(
+                copy.keys(),
+                (name, _) -> copy.newStamps(name.slot(), 1),
+                name -> handlers.context().get().growthRefusal(KeySlot.vshardOfSlot(name.slot())));
     }
 
     @Override

@@ -2,25 +2,39 @@ package dev.quorate.entities.machine;
 
 import dev.quorate.boundary.UserCode;
 import dev.quorate.entity.EntityType;
+import dev.quorate.kv.keyspace.OutboxIndex;
 import dev.quorate.node.call.HandlerContext;
+import dev.quorate.types.GroupId;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// What the handlers of all groups of a node share. Thread-safe.
 ///
 /// @param types by name
+/// @param dispatcher takes the tickets of a group's leader; null until the node has started
 record NodeHandlers(
         Map<String, EntityType> types,
         Supplier<HandlerContext> context,
         DetachedCalls detached,
-        TimerNotes timers) {
-
+        TimerNotes timers,
+        TaskCatalog tasks,
+        AtomicReference<@Nullable BiConsumer<GroupId, List<OutboxIndex.Ticket>>> dispatcher) {
     NodeHandlers(Map<String, EntityType> types, Supplier<HandlerContext> context) {
-        this(types, context, new DetachedCalls(), new TimerNotes());
+        this(
+                types,
+                context,
+                new DetachedCalls(),
+                new TimerNotes(),
+                new TaskCatalog(),
+                new AtomicReference<>());
     }
 
     /// @param code receives their failures
     Handlers reportingTo(Supplier<UserCode> code) {
-        return new Handlers(types, code, context);
+        return new Handlers(types, code, context, tasks);
     }
 }

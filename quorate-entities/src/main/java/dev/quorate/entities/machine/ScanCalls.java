@@ -61,7 +61,7 @@ final class ScanCalls {
     /// @throws dev.quorate.api.QueryFailure if the query ends meanwhile
     List<Map.Entry<String, Bytes>> ask(Queue<Map.Entry<Bytes, Bytes>> heads, Budget budget) {
         CompletableFuture<List<Map.Entry<String, Bytes>>> replies =
-                CompletableFuture.supplyAsync(() -> askAll(heads), node.scans);
+                CompletableFuture.supplyAsync(() -> askAll(heads), node.threads);
         try {
             while (!endsWithin(replies, POLL_MILLIS)) {
                 budget.check();

@@ -12,6 +12,7 @@ import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityHead.Part;
 import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.message.Write;
 import dev.quorate.types.Bytes;
 import java.time.Instant;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// The handle of a write or a timer. Elements go to the rows at once, under the caller's savepoint;
 /// the caller stores the [#head] if the handler succeeds.
 final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
+    final Outgoing outgoing;
     private final EntityStore target;
     private final IntPredicate activeVersions;
 
@@ -39,9 +41,11 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
             EntityHead head,
             EntityStore target,
             IntPredicate activeVersions,
+            Outgoing outgoing,
             long micros) {
         super(type, name, head, target.source(), target.rows(), micros);
         this.target = target;
+        this.outgoing = outgoing;
         this.activeVersions = activeVersions;
         version = head.version();
     }
@@ -180,6 +184,17 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
             List.copyOf(parts.keySet()).forEach(this::drop);
             value = null;
             timerMicros = Cell.NEVER;
+            outgoing.deleted();
         });
+    }
+
+    @Override
+    public void send(String targetType, String key, Write<?> message) {
+        guard.run(() -> outgoing.send(targetType, key, message, guard));
+    }
+
+    @Override
+    public String start(Object task) {
+        return guard.use(() -> outgoing.start(type, task, guard));
     }
 }

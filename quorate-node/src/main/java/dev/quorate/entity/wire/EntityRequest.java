@@ -11,6 +11,7 @@ import dev.quorate.types.KeySlot;
 import dev.quorate.types.MalformedBytes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A log entry or a query about one entity.
@@ -81,6 +82,37 @@ public sealed interface EntityRequest {
     /// An operator removes the entity. No handler runs, and the type need not be hosted.
     record Delete(String type, String key) implements EntityRequest {}
 
+    /// Changes one item in the entity's outbox. The reply says whether it has.
+    ///
+    /// @param id see [OutboxItem#id]
+    /// @param dueMicros the time that a failing item must still have; otherwise 0
+    record Outbox(String type, String key, String id, Action action, long dueMicros, Bytes content)
+            implements EntityRequest {
+        /// The ordinals are encoded: append only.
+        public enum Action {
+            /// Removes a task, and applies the encoded [Call] in the content, if there is one.
+            FINISH,
+            /// Replaces a task by a message with that call.
+            STORE,
+            /// Ends a task with the encoded [EntityResult.Refused] in the content.
+            REFUSE,
+            /// Records the failure that the content names, and retries with backoff.
+            FAIL,
+            /// The same without a retry.
+            PARK,
+            /// Makes an item due.
+            RETRY,
+            /// Removes a task, an item that is kept aside, or the first message of a queue that
+            /// fails.
+            DROP
+        }
+
+        /// Whether it may run a handler of the entity.
+        public boolean runsHandler() {
+            return action == Action.REFUSE || (action == Action.FINISH && !content.isEmpty());
+        }
+    }
+
     /// The slot of the entity.
     default int slot() {
         return KeySlot.of(key().getBytes(StandardCharsets.UTF_8));
@@ -100,6 +132,12 @@ public sealed interface EntityRequest {
             case Show show -> out.u8(2).i32(show.elementsMax());
             case Locate _ -> out.u8(3);
             case Delete _ -> out.u8(4);
+            case Outbox outbox ->
+                    out.u8(5)
+                            .text(outbox.id())
+                            .choice(List.of(Outbox.Action.values()), outbox.action())
+                            .i64(outbox.dueMicros())
+                            .bytes(outbox.content());
         }
         return out.finish();
     }
@@ -127,7 +165,7 @@ public sealed interface EntityRequest {
         String key = in.text();
         String type = in.text();
         EntityRequest request =
-                switch (in.below(5)) {
+                switch (in.below(6)) {
                     case 0 ->
                             new Call(
                                     type,
@@ -139,7 +177,15 @@ public sealed interface EntityRequest {
                     case 1 -> new Follow(type, key, WatchRequest.read(in));
                     case 2 -> new Show(type, key, in.i32());
                     case 3 -> new Locate(type, key);
-                    default -> new Delete(type, key);
+                    case 4 -> new Delete(type, key);
+                    default ->
+                            new Outbox(
+                                    type,
+                                    key,
+                                    in.text(),
+                                    in.choice(List.of(Outbox.Action.values())),
+                                    in.i64(),
+                                    in.bytes());
                 };
         in.end();
         return request;

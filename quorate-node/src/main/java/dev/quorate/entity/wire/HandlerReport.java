@@ -6,9 +6,10 @@ import java.util.List;
 ///
 /// @param hung the calls that have exceeded their time and still run
 /// @param timers the types that have failed timers in the node's replicas
-public record HandlerReport(List<String> hung, List<FailedTimers> timers) {
+public record HandlerReport(List<String> hung, List<FailedTimers> timers, OutboxReport outbox) {
     /// No trouble.
-    public static final HandlerReport NONE = new HandlerReport(List.of(), List.of());
+    public static final HandlerReport NONE =
+            new HandlerReport(List.of(), List.of(), OutboxReport.NONE);
 
     /// The failed timers of a type.
     ///

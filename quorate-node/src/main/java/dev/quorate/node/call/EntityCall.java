@@ -37,8 +37,11 @@ public record EntityCall<R extends @Nullable Object>(
     ///
     /// @throws EntityException if the node does not host it
     public static EntityType hosted(StateMachineFactory machines, String name) {
-        Map<String, EntityType> types =
-                machines instanceof EntityHost host ? host.types() : Map.of();
+        return hosted(machines instanceof EntityHost host ? host.types() : Map.of(), name);
+    }
+
+    /// The same among these types.
+    public static EntityType hosted(Map<String, EntityType> types, String name) {
         EntityType type = types.get(name);
         if (type == null) {
             throw new EntityException(

@@ -7,7 +7,10 @@ import dev.quorate.entity.EntityType;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.entity.wire.HandlerReport;
+import dev.quorate.entity.wire.OutboxHost;
+import dev.quorate.node.Cluster;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.node.transaction.Workspace;
 import dev.quorate.query.GatherOperation;
@@ -61,7 +64,14 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
     /// Passes the node's side to the handlers.
     default void runIn(HandlerContext context) {}
 
-    /// The handlers that hang, and the timers that fail.
+    /// Starts to deliver messages and to run tasks; once.
+    ///
+    /// @return null if this host has no outboxes
+    default @Nullable OutboxHost startOutbox(Cluster cluster, ClientNode node, GroupZero zero) {
+        return null;
+    }
+
+    /// The handlers that hang, the timers that fail, and the outboxes.
     default HandlerReport report() {
         return HandlerReport.NONE;
     }

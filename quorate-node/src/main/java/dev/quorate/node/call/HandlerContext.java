@@ -1,5 +1,6 @@
 package dev.quorate.node.call;
 
+import dev.quorate.node.Scheduler;
 import dev.quorate.types.VShardId;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,11 @@ public interface HandlerContext {
     /// Whether the cluster version has [dev.quorate.types.ClusterFeature#ENTITY_EFFECTS].
     default boolean hasEffects() {
         return true;
+    }
+
+    /// A random number that is not negative, for the id of a task.
+    default long randomId() {
+        return Scheduler.system().randomId();
     }
 
     /// Why this program must not write entities now; empty if it may.

@@ -125,6 +125,11 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         }
 
         @Override
+        public long randomId() {
+            return scheduler.randomId();
+        }
+
+        @Override
         public String whySuspended() {
             String refusal = shapeRefusal;
             if (refusal != null) {

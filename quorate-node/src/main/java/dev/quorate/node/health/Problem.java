@@ -58,7 +58,10 @@ public record Problem(
         CLUSTER_ID_MISSING,
         TIMERS_FAILING,
         HANDLER_HUNG,
-        HANDLERS_REPLAYED;
+        HANDLERS_REPLAYED,
+        OUTBOX_FAILING,
+        OUTBOX_DELAYED,
+        TASKS_PAUSED;
 
         /// Such as `node-down`.
         public String label() {

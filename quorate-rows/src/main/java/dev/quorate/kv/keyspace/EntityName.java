@@ -1,5 +1,6 @@
 package dev.quorate.kv.keyspace;
 
+import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
@@ -17,6 +18,12 @@ public record EntityName(String type, Bytes name) {
     /// Ends the type of the records of failed timers.
     private static final String FAILED_TIMERS = "#failed-timer";
 
+    /// Follows the sender's type in the types of its outbox.
+    public static final String OUTBOX = OutboxReport.ROWS;
+
+    /// The kind of the rows that mark the failing items of an outbox.
+    public static final String FAILING = "failing";
+
     /// No part of UTF-8.
     private static final byte SEPARATOR = -1;
 
@@ -27,14 +34,48 @@ public record EntityName(String type, Bytes name) {
 
     /// The name of a kept result of this entity, in the same slot.
     public EntityName result(String idempotencyKey) {
-        Bytes own = Bytes.utf8(idempotencyKey);
+        return hidden(RESULTS, idempotencyKey);
+    }
+
+    private EntityName hidden(String suffix, String rest) {
+        Bytes own = Bytes.utf8(rest);
         return new EntityName(
-                type + RESULTS,
+                type + suffix,
                 new BytesWriter()
                         .raw(name.toByteArray(), name.length())
                         .u8(SEPARATOR)
                         .raw(own.toByteArray(), own.length())
                         .finish());
+    }
+
+    /// The name of a row in this entity's outbox.
+    ///
+    /// @param kind contains no `#`
+    public EntityName inOutbox(String kind, String rest) {
+        return hidden(OUTBOX + "." + kind, rest);
+    }
+
+    /// Whether it is from [#inOutbox].
+    public boolean isInOutbox() {
+        return type.contains(OUTBOX);
+    }
+
+    /// The kind that [#inOutbox] has got.
+    public String kind() {
+        return type.substring(type.indexOf(OUTBOX) + OUTBOX.length() + 1);
+    }
+
+    /// The rest that [#inOutbox] has got.
+    public String rest() {
+        ByteBuffer in = name.asBuffer();
+        in.position(keyLength() + 1);
+        return Bytes.read(in, in.remaining()).toUtf8();
+    }
+
+    /// The entity that has this row in its outbox.
+    public EntityName owner() {
+        return new EntityName(
+                type.substring(0, type.indexOf(OUTBOX)), Bytes.read(name.asBuffer(), keyLength()));
     }
 
     /// The name of the kept result of a transaction, in the slot of its idempotency key.
@@ -57,20 +98,24 @@ public record EntityName(String type, Bytes name) {
         return type + FAILED_TIMERS;
     }
 
-    /// Whether it names a result or a failed timer, and no entity.
+    /// Whether it names a result, a failed timer or a row of an outbox, and no entity.
     public boolean isInternal() {
         return type.indexOf('#') >= 0;
     }
 
     /// The slot of the key.
     public int slot() {
+        byte[] key = new byte[keyLength()];
+        name.asBuffer().get(key);
+        return KeySlot.of(key);
+    }
+
+    private int keyLength() {
         int length = 0;
         while (length < name.length() && name.at(length) != SEPARATOR) {
             length++;
         }
-        byte[] key = new byte[length];
-        name.asBuffer().get(key);
-        return KeySlot.of(key);
+        return length;
     }
 
     /// The end of a row's name: sorted by type, then by key.

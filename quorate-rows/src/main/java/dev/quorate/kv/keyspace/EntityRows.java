@@ -26,15 +26,18 @@ public final class EntityRows {
     private final Map<String, EntitySize> sizes = new ConcurrentHashMap<>();
     private final Set<String> resized = new HashSet<>();
     private final TimerIndex timers;
+    private final OutboxIndex outbox;
     private final WritableShards writable;
     private final SlotRevisions revisions;
 
-    EntityRows(Keyspace keys, Rows rows, RowSource stored, List<Remembered> kept) {
+    EntityRows(
+            Keyspace keys, Rows rows, RowSource stored, List<Remembered> kept, OutboxIndex outbox) {
+        this.outbox = outbox;
         this.keys = keys;
         this.rows = rows;
         this.stored = stored;
 
-        timers = new TimerIndex(stored, rows);
+        timers = new TimerIndex(stored, rows.timers());
         writable = new WritableShards(kept);
         revisions = new SlotRevisions(keys, rows, stored);
         stored.scan(
@@ -45,6 +48,7 @@ public final class EntityRows {
                     sizes.put(Rows.typeOfSize(row), new EntitySize(in.i64(), in.i64()));
                     return true;
                 });
+        outbox.load(sizes.keySet());
     }
 
     /// All rows, with the unwritten changes.
@@ -67,14 +71,16 @@ public final class EntityRows {
             return;
         }
         keys.change(rows.entity(name), next.isAbsent() ? null : next.encode());
-        if (old.timerMicros() != next.timerMicros()) {
+        boolean hasAnotherTime = old.timerMicros() != next.timerMicros();
+        TimerIndex index = name.isInOutbox() ? outbox.changed(name, hasAnotherTime) : timers;
+        if (hasAnotherTime) {
             if (old.timerMicros() != Cell.NEVER) {
-                keys.change(rows.timer(timerOf(name, old)), null);
+                keys.change(index.rowOf(timerOf(name, old)), null);
             }
             if (next.timerMicros() != Cell.NEVER) {
                 TimerIndex.Timer timer = timerOf(name, next);
-                keys.change(rows.timer(timer), Bytes.EMPTY);
-                timers.added(timer);
+                keys.change(index.rowOf(timer), Bytes.EMPTY);
+                index.added(timer);
             }
         }
         int count = (next.isAbsent() ? 0 : 1) - (old.isAbsent() ? 0 : 1);
@@ -106,9 +112,24 @@ public final class EntityRows {
         keys.removeLater(rows.remains(vshard, stamp, Bytes.EMPTY));
     }
 
-    /// A log time before which no timer can fire.
+    /// A log time before which no timer can fire, and no item of an outbox can be taken.
     public long firstTimerMicros() {
-        return Math.max(timers.firstMicros(this::isFree), writable.pausedUntilMicros());
+        return Math.max(
+                Math.min(timers.firstMicros(this::isFree), outbox.firstMicros(this::isOpen)),
+                writable.pausedUntilMicros());
+    }
+
+    public OutboxIndex outbox() {
+        return outbox;
+    }
+
+    /// Takes the queues and tasks that are due, in vShards that the group may write (rule M2).
+    public List<OutboxIndex.Ticket> takeDue(long micros) {
+        return outbox.take(micros, this::isOpen);
+    }
+
+    private boolean isOpen(int slot) {
+        return !writable.isClosed(slot);
     }
 
     /// The entity whose timer is the next to fire at this log time; null for none.

@@ -114,7 +114,7 @@ public final class Keyspace {
         this.remains = new ElementSweep(engine, rows);
         this.watched = new KeyVersions(rows, fields, this::setRow);
         List<Remembered> results = kept.all();
-        entities = new EntityRows(this, rows, fields, results);
+        entities = new EntityRows(this, rows, fields, results, new OutboxIndex(fields, rows));
         if (held == null) {
             watched.load();
             expiries.load(results);
@@ -671,7 +671,7 @@ public final class Keyspace {
         elements.written();
         status = storedStatus();
         List<Remembered> results = kept.all();
-        entities = new EntityRows(this, rows, fields, results);
+        entities = new EntityRows(this, rows, fields, results, entities.outbox());
         expiries.load(results);
         stamps.undo();
         watched.load();

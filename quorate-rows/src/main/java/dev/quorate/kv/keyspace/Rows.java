@@ -31,6 +31,7 @@ import java.util.List;
 ///                                                          whose elements remain: (empty)
 /// group:8  1  generation:8  6  vshard:2  type 0 key        entity:     see EntityHead
 /// group:8  1  generation:8  7  slot:2  time:8  type 0 key  timer:      (empty)
+/// group:8  1  generation:8  7  16384:2  type 0  as a timer  attempt:    (empty)
 /// group:8  2  name                                         recording:  see StoredRecording
 /// ```
 ///
@@ -410,9 +411,16 @@ public final class Rows {
         return EntityName.decode(end(row, PREFIX_BYTES + VSHARD_BYTES));
     }
 
-    Bytes timer(TimerIndex.Timer timer) {
-        ByteBuffer row = begin(TIMER, Short.BYTES + Long.BYTES + timer.name().length());
-        timer.name().writeTo(row.putShort((short) timer.slot()).putLong(timer.micros()));
+    /// Start of the timers of entities.
+    Bytes timers() {
+        return finish(begin(TIMER, 0));
+    }
+
+    /// Start of the next attempts of one type of outbox rows. They follow the timers of all slots.
+    Bytes attempts(String type) {
+        Bytes name = Bytes.utf8(type + "\0");
+        ByteBuffer row = begin(TIMER, Short.BYTES + name.length());
+        name.writeTo(row.putShort((short) KeySlot.COUNT));
         return finish(row);
     }
 
@@ -424,13 +432,6 @@ public final class Rows {
     /// The slot of a timer's row.
     public static int slotOfTimer(Bytes row) {
         return row.asBuffer().getShort(PREFIX_BYTES);
-    }
-
-    static TimerIndex.Timer timerOf(Bytes row) {
-        return new TimerIndex.Timer(
-                slotOfTimer(row),
-                row.asBuffer().getLong(PREFIX_BYTES + Short.BYTES),
-                end(row, PREFIX_BYTES + Short.BYTES + Long.BYTES));
     }
 
     /// Row with the size of a type's entities; it exists while there are any.

@@ -1,8 +1,10 @@
 package dev.quorate.kv.keyspace;
 
+import dev.quorate.kv.engine.RowOrder;
 import dev.quorate.kv.engine.RowSource;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// has. One lane owns it.
 final class TimerIndex {
     private final RowSource stored;
-    private final Rows rows;
+    private final Bytes prefix;
 
     /// For each slot that may have timers, a lower bound of the first one. Replicas may have
     /// different bounds, but find the same timers.
@@ -35,14 +37,36 @@ final class TimerIndex {
     }
 
     /// @param stored includes unwritten changes
-    TimerIndex(RowSource stored, Rows rows) {
+    /// @param prefix of its rows
+    TimerIndex(RowSource stored, Bytes prefix) {
         this.stored = stored;
-        this.rows = rows;
-        Timer first = seek(rows.timersFrom(0), KeySlot.COUNT);
+        this.prefix = prefix;
+        Timer first = seek(startOf(0), KeySlot.COUNT);
         while (first != null) {
             added(first);
-            first = seek(rows.timersFrom(first.slot() + 1), KeySlot.COUNT);
+            first = seek(startOf(first.slot() + 1), KeySlot.COUNT);
         }
+    }
+
+    private ByteBuffer begin(int slot, int further) {
+        ByteBuffer row = ByteBuffer.allocate(prefix.length() + Short.BYTES + further);
+        prefix.writeTo(row);
+        return row.putShort((short) slot);
+    }
+
+    private Bytes startOf(int slot) {
+        return Bytes.wrap(begin(slot, 0).array());
+    }
+
+    Bytes rowOf(Timer timer) {
+        ByteBuffer row = begin(timer.slot(), Long.BYTES + timer.name().length());
+        timer.name().writeTo(row.putLong(timer.micros()));
+        return Bytes.wrap(row.array());
+    }
+
+    private Timer timerOf(Bytes row) {
+        ByteBuffer in = row.asBuffer().position(prefix.length());
+        return new Timer(in.getShort(), in.getLong(), Bytes.read(in, in.remaining()));
     }
 
     /// A row was stored.
@@ -75,7 +99,7 @@ final class TimerIndex {
             if (!isFree.test(bound.slot())) {
                 continue;
             }
-            Bytes row = rows.timer(bound);
+            Bytes row = rowOf(bound);
             if (stored.get(row) != null) {
                 return bound;
             }
@@ -106,10 +130,10 @@ final class TimerIndex {
             byTime.remove(bound);
             bySlot.remove(bound.slot());
             stored.scan(
-                    rows.timer(bound),
-                    rows.timersFrom(bound.slot() + 1),
+                    rowOf(bound),
+                    startOf(bound.slot() + 1),
                     (row, _) -> {
-                        Timer timer = Rows.timerOf(row);
+                        Timer timer = timerOf(row);
                         added(timer);
                         if (timer.micros() > micros) {
                             return false;
@@ -121,9 +145,26 @@ final class TimerIndex {
         return List.copyOf(found);
     }
 
+    /// Passes the first timer of the free slots that is due. It is not found again, unless an
+    /// earlier one of its slot is added.
+    ///
+    /// @return null for none
+    @Nullable Timer pass(long micros, IntPredicate isFree) {
+        Timer first = due(micros, isFree);
+        if (first != null) {
+            byTime.remove(first);
+            bySlot.remove(first.slot());
+            Timer next = seek(RowOrder.after(rowOf(first)), first.slot() + 1);
+            if (next != null) {
+                added(next);
+            }
+        }
+        return first;
+    }
+
     private @Nullable Timer seek(Bytes from, int endSlot) {
         List<Timer> found = new ArrayList<>(1);
-        stored.scan(from, rows.timersFrom(endSlot), (row, _) -> !found.add(Rows.timerOf(row)));
+        stored.scan(from, startOf(endSlot), (row, _) -> !found.add(timerOf(row)));
         return found.isEmpty() ? null : found.getFirst();
     }
 }

@@ -4,7 +4,7 @@ import {card, heading, table} from './dom.js';
 import {bytes, number} from './format.js';
 
 export async function entitiesPage() {
-  const all = await json('v1/entities');
+  const [all, outbox] = await Promise.all([json('v1/entities'), json('v1/outbox')]);
   return [
     heading('Entities'),
     card('entities', 'Sizes by type, for one replica',
@@ -13,5 +13,20 @@ export async function entitiesPage() {
         ['Entities', one => number(one.count)],
         ['Size', one => bytes(one.bytes)],
       ], all.types, all.unknown ? `The sizes are not known: ${all.unknown}.` : 'This cluster stores no entities.')),
+    card('outbox', outbox.paused ? `Outboxes; tasks wait for an operator after ${outbox.paused}` : 'Outboxes',
+      table([
+        ['Sender', one => one.type, 'long'],
+        ['Kind', one => one.kind, 'long'],
+        ['Waiting', one => number(one.count)],
+        ['Size', one => bytes(one.bytes)],
+      ], outbox.backlog, outbox.unknown ? `The backlog is not known: ${outbox.unknown}.` : 'All outboxes are empty.')),
+    card('outbox-failures', 'The oldest messages and tasks that fail',
+      table([
+        ['Sender', one => `${one.type} ${one.key}`, 'long'],
+        ['Item', one => `${one.what} (${one.id})`, 'long'],
+        ['Since', one => one.created],
+        ['Attempts', one => number(one.attempts)],
+        ['Error', one => one.error, 'long'],
+      ], outbox.oldest, 'None fails.')),
   ];
 }

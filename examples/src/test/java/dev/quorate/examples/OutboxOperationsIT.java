@@ -1,0 +1,201 @@
+package dev.quorate.examples;
+
+import static dev.quorate.examples.EntityOperationsIT.command;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.admin.NodeAdmin;
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.Tasks;
+import dev.quorate.message.Read;
+import dev.quorate.message.Write;
+import dev.quorate.node.Quorate;
+import dev.quorate.sim.TestCluster;
+import dev.quorate.types.Bytes;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Messages and tasks that fail or hang on real nodes, with the commands of operators.
+@Tag("full")
+class OutboxOperationsIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    record Send(String to, String text) implements Write<Long> {}
+
+    record Text(String text) implements Write<Long> {}
+
+    record Start(String text) implements Write<String> {}
+
+    record Count() implements Read<Long> {}
+
+    record Job(String text) {}
+
+    record Other(String text) {}
+
+    @TempDir Path directory;
+
+    private volatile boolean isBroken = true;
+    private final Set<String> jobs = ConcurrentHashMap.newKeySet();
+    private final Entity<Long> box =
+            Entity.of("box", 0L)
+                    .onWrite(
+                            Send.class,
+                            (own, send) -> {
+                                own.send("box", send.to(), new Text(send.text()));
+                                return 0L;
+                            })
+                    .onWrite(
+                            Text.class,
+                            (own, text) -> {
+                                misbehave(text.text());
+                                if (text.text().equals("echo") && isBroken) {
+                                    own.send(
+                                            "box",
+                                            own.key().equals("ping") ? "pong" : "ping",
+                                            text);
+                                }
+                                return own.set(own.get() + 1);
+                            })
+                    .onWrite(
+                            Start.class,
+                            (own, start) ->
+                                    own.start(
+                                            start.text().equals("other")
+                                                    ? new Other("")
+                                                    : new Job(start.text())))
+                    .onRead(Count.class, (own, _) -> own.get());
+    private final Tasks tasks =
+            Tasks.of()
+                    .on(
+                            Job.class,
+                            1,
+                            Duration.ofSeconds(1),
+                            (_, job) -> {
+                                misbehave(job.text());
+                                jobs.add(job.text());
+                                return new Text("done");
+                            })
+                    .on(Other.class, (_, _) -> new Text("done"));
+
+    private void misbehave(String text) {
+        while (isBroken && text.equals("hang")) {
+            LockSupport.parkNanos(1_000_000);
+            var _ = Thread.interrupted();
+        }
+        if (isBroken && text.equals("throw")) {
+            throw new IllegalStateException("a bug");
+        }
+    }
+
+    @AfterEach
+    void endLoops() {
+        isBroken = false;
+    }
+
+    private TestCluster start(String name) {
+        TestCluster cluster = TestCluster.start(directory.resolve(name), Entities.of(box));
+        IntStream.rangeClosed(1, 3).forEach(node -> cluster.node(node).register(tasks));
+        return cluster;
+    }
+
+    private void awaitCount(Quorate node, String key, long count) {
+        await().atMost(LIMIT).until(() -> node.entity(box, key).ask(new Count()) == count);
+    }
+
+    private static void awaitProblem(Quorate node, String text) {
+        await().atMost(LIMIT).until(() -> node.health().problems().toString().contains(text));
+    }
+
+    @Test
+    void whatFailsOrHangsBlocksOnlyItselfAndCanBeRetriedOrDropped() throws Exception {
+        try (TestCluster cluster = start("nodes");
+                NodeAdmin admin = EntityOperationsIT.admin(cluster.node(1))) {
+            Quorate node = cluster.node(1);
+            node.entity(box, "ada").ask(new Send("thrower", "throw"));
+            node.entity(box, "ada").ask(new Send("thrower", "behind"));
+            node.entity(box, "ada").ask(new Send("sleeper", "hang"));
+            node.entity(box, "ping").ask(new Send("pong", "echo"));
+            node.entity(box, "eve").ask(new Start("hang"));
+            awaitProblem(node, "the oldest is Text from key ada");
+            awaitProblem(node, "a bug");
+            await().atMost(LIMIT)
+                    .untilAsserted(() ->
+                            assertThat(command(0, node, admin, "outbox", "--failing"))
+                                    .containsPattern(
+                                            "to.box#sleeper: Text .* waits for an operator")
+                                    .contains(
+                                            "to.box#thrower: Text and 1 more",
+                                            "the task Job has not returned within 1000 ms"));
+
+            node.entity(box, "ada").ask(new Send("bob", "hello"));
+            node.entity(box, "bob").ask(new Start("other"));
+            awaitCount(node, "bob", 2);
+            try (InputStream metrics = URI.create(admin.url() + "/metrics").toURL().openStream()) {
+                assertThat(Bytes.wrap(metrics.readAllBytes()).toUtf8())
+                        .contains(
+                                "quorate_outbox_items{type=\"box\",kind=\"task.Job\"} 1",
+                                "quorate_outbox_failing_items{type=\"box\"}");
+            }
+
+            command(0, node, admin, "outbox", "box", "ada", "--drop", "to.box#thrower");
+            awaitCount(node, "thrower", 1);
+            command(1, node, admin, "outbox", "box", "ada", "--drop", "to.box#thrower");
+            isBroken = false;
+            await().atMost(LIMIT)
+                    .until(() ->
+                            !command(0, node, admin, "outbox", "--retry-all").isEmpty()
+                                    && command(0, node, admin, "outbox")
+                                            .contains("All outboxes are empty"));
+            awaitCount(node, "sleeper", 1);
+            awaitCount(node, "eve", 1);
+            await().atMost(LIMIT)
+                    .until(() -> !node.health().problems().toString().contains("OUTBOX"));
+        }
+    }
+
+    @Test
+    void afterARestoreTasksWaitAndTransactionsKeepTheirKeys() throws Exception {
+        Path backups = directory.resolve("backups");
+        Function<Quorate, Long> transaction =
+                node ->
+                        node.transactionClient()
+                                .transactOnce(
+                                        "once",
+                                        List.of("joe"),
+                                        Long.class,
+                                        all -> all.ask(box, "joe", new Text("")));
+        try (TestCluster cluster = start("old");
+                NodeAdmin admin = EntityOperationsIT.admin(cluster.node(1))) {
+            cluster.node(1).entity(box, "ada").ask(new Start("throw"));
+            assertThat(transaction.apply(cluster.node(1))).isEqualTo(1);
+            command(0, cluster.node(1), admin, "backup", backups);
+        }
+        isBroken = false;
+        try (TestCluster cluster = start("new");
+                NodeAdmin admin = EntityOperationsIT.admin(cluster.node(1))) {
+            Quorate node = cluster.node(1);
+            assertThat(command(0, node, admin, "restore", backups))
+                    .contains("Tasks wait after a restore");
+            assertThat(transaction.apply(node)).isEqualTo(1);
+            awaitProblem(node, "Tasks wait for an operator");
+            node.entity(box, "ada").ask(new Send("bob", "hello"));
+            awaitCount(node, "bob", 1);
+            assertThat(jobs).isEmpty();
+            assertThat(command(0, node, admin, "outbox", "--resume")).contains("Tasks run again");
+            awaitCount(node, "ada", 1);
+        }
+    }
+}

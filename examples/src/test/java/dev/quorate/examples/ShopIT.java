@@ -1,0 +1,126 @@
+package dev.quorate.examples;
+
+import static dev.quorate.examples.LedgerDisasterIT.quorate;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The shop on three processes, through `kill -9`, a split, and an outage of the payment server.
+///
+/// System properties: `shop.orders`, and `shop.outage` in seconds.
+@Tag("full")
+class ShopIT {
+    private static final int ORDERS = Integer.getInteger("shop.orders", 2_000);
+    private static final Duration OUTAGE = Duration.ofSeconds(Integer.getInteger("shop.outage", 3));
+    private static final Duration LIMIT = Duration.ofMinutes(15);
+
+    @TempDir Path directory;
+
+    private final List<ExampleProcess> nodes = new ArrayList<>();
+    private Map<String, String> admin = Map.of();
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(ExampleProcess::kill);
+    }
+
+    private String command(Object... words) throws Exception {
+        return quorate(admin, 0, words);
+    }
+
+    /// Places a fifth of the orders.
+    private void place(int part, Duration timeout) throws IOException {
+        nodes.getFirst()
+                .execute(
+                        "place %d %d %s"
+                                .formatted(part * ORDERS / 5, (part + 1) * ORDERS / 5, timeout));
+    }
+
+    @Test
+    void eachOrderIsChargedUnderOneIdOrUndone() throws Exception {
+        try (PaymentServer payments = new PaymentServer(0)) {
+            Files.writeString(directory.resolve("payments"), Integer.toString(payments.port()));
+            nodes.addAll(ExampleProcess.startThree(OperatedShop.class, directory, 17_470));
+            admin =
+                    Map.of(
+                            "QUORATE_ADMIN",
+                            nodes.getFirst().execute("admin"),
+                            "QUORATE_ADMIN_TOKEN",
+                            Files.readString(directory.resolve("node-1/admin.token")).strip());
+            // the last orders find the stock sold out
+            int supplied = ORDERS * 9 / 10 / OperatedShop.ITEMS;
+            for (int item = 0; item < OperatedShop.ITEMS; item++) {
+                nodes.getFirst().execute("stock i%d %d 5".formatted(item, supplied));
+            }
+            disturb(payments);
+            await().atMost(LIMIT).until(() -> command("outbox").contains("All outboxes are empty"));
+            audit(payments, (long) supplied * OperatedShop.ITEMS);
+        }
+    }
+
+    private void disturb(PaymentServer payments) throws Exception {
+        place(0, LIMIT);
+        nodes.get(1).kill();
+        place(1, LIMIT);
+        ExampleProcess.startAll(List.of(nodes.get(1)));
+        payments.isDown = true;
+        long untilNanos = System.nanoTime() + OUTAGE.toNanos();
+        place(2, OUTAGE.dividedBy(2));
+        await().atMost(LIMIT)
+                .until(() ->
+                        System.nanoTime() - untilNanos > 0
+                                && command("outbox").contains("the task Charge threw"));
+        payments.isDown = false;
+        command("groups", "split", "1");
+        place(3, LIMIT);
+        nodes.get(2).kill();
+        ExampleProcess.startAll(List.of(nodes.get(2)));
+        place(4, LIMIT);
+    }
+
+    private void audit(PaymentServer payments, long supplied) throws IOException {
+        Map<String, String> paid = new HashMap<>();
+        Map<String, Integer> cancelled = new TreeMap<>();
+        String[] orders = nodes.getFirst().execute("ends").split(",", -1);
+        for (String order : orders) {
+            String[] parts = order.split("=", -1);
+            if (parts[1].contains("-")) {
+                paid.put(parts[1], parts[0]);
+            } else {
+                cancelled.merge(parts[1], 1, Integer::sum);
+            }
+        }
+        System.out.println(
+                "paid: "
+                        + paid.size()
+                        + ", cancelled: "
+                        + cancelled
+                        + ", refunds: "
+                        + payments.refunds.size());
+        assertThat(orders.length).isEqualTo(ORDERS);
+        assertThat(cancelled).containsKeys("declined", "timeout");
+        assertThat(Set.copyOf(payments.cards.values()).size())
+                .as("one id for each order")
+                .isEqualTo(payments.cards.size());
+        payments.cards.keySet().removeAll(payments.refunds);
+        assertThat(paid.equals(payments.cards))
+                .as("the payments are those of the paid orders")
+                .isTrue();
+        assertThat(nodes.getFirst().execute("left"))
+                .isEqualTo(Long.toString(supplied - paid.size()));
+    }
+}

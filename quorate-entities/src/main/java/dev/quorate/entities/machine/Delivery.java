@@ -1,0 +1,170 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.api.UnknownCommand;
+import dev.quorate.kv.fetch.FetchedRows;
+import dev.quorate.kv.fetch.RowWorkspace;
+import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.transaction.SlotAccess;
+import dev.quorate.node.transaction.Workspace;
+import dev.quorate.transaction.SlotBytes;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One run of the transaction that delivers the messages of some queues. The copy is consistent
+/// after each message, so a failure undoes only that one.
+final class Delivery implements Workspace {
+    /// The messages of one transaction, and what their handlers may read and write before the last.
+    static final int MESSAGES_MAX = 256;
+
+    private static final long BYTES_MAX = 16 << 20;
+
+    private final Handlers handlers;
+    private final DetachedCalls detached;
+    private final SlotAccess access;
+    private final RowWorkspace copy;
+    private final OutboxRows rows;
+    private final OutboxWrites writes;
+    private int delivered;
+
+    // the handler that runs, and its queue
+    private @Nullable LaneCall call;
+    private @Nullable EntityName queueOfCall;
+
+    Delivery(Handlers handlers, NodeHandlers node, SlotAccess access) {
+        this.handlers = handlers;
+        this.access = access;
+        detached = node.detached();
+        copy = new RowWorkspace(access, null);
+        EntityStore store = KeyspaceStore.of(copy, handlers);
+        rows = new OutboxRows(store);
+        writes = new OutboxWrites(handlers, store, Handlers.Place.DELIVERY, node.timers());
+    }
+
+    /// The rows that a queue with one message usually needs, also for an answer.
+    static Stream<SlotBytes> firstReads(Ticket ticket) {
+        EntityName queue = ticket.name();
+        EntityName target = OutboxLayout.targetOf(queue);
+        return Stream.of(
+                        queue,
+                        OutboxLayout.usageOf(queue.owner()),
+                        OutboxLayout.messageOf(queue, OutboxLayout.Queue.in(ticket.head()).first()),
+                        target,
+                        OutboxLayout.usageOf(target),
+                        OutboxLayout.queueOf(target, queue.owner()))
+                .map(FetchedRows::fetching);
+    }
+
+    /// Delivers at least one message, and further ones while there is time.
+    ///
+    /// @return how many of the tickets have ended
+    int run(List<Ticket> tickets, BooleanSupplier hasTime) {
+        BooleanSupplier continues =
+                () ->
+                        delivered < MESSAGES_MAX
+                                && writes.usedBytes() < BYTES_MAX
+                                && hasTime.getAsBoolean();
+        int ended = 0;
+        do {
+            Ticket ticket = tickets.get(ended++);
+            // otherwise another transaction, or an earlier run of this one, has had the queue
+            if (rows.store().head(ticket.name()).timerMicros() == ticket.head().timerMicros()) {
+                deliver(ticket.name(), continues);
+            }
+        } while (ended < tickets.size() && continues.getAsBoolean());
+        return ended;
+    }
+
+    private void deliver(EntityName name, BooleanSupplier continues) {
+        OutboxLayout.Queue queue = OutboxLayout.Queue.in(rows.store().head(name));
+        long count = Math.min(queue.size(), MESSAGES_MAX - delivered);
+        if (count > 1 && rows.usage(name.owner()).bytes() <= BYTES_MAX) {
+            var _ =
+                    access.read(
+                            LongStream.range(queue.first(), queue.first() + count)
+                                    .mapToObj(number ->
+                                            FetchedRows.fetching(
+                                                    OutboxLayout.messageOf(name, number)))
+                                    .toList());
+        }
+        boolean isDelivered;
+        do {
+            isDelivered = deliverFirst(name);
+            delivered++;
+            copy.wrote(name.slot());
+            copy.savepoint();
+        } while (isDelivered && --count > 0 && continues.getAsBoolean());
+    }
+
+    private boolean deliverFirst(EntityName queue) {
+        OutboxEntry first = Objects.requireNonNull(rows.first(queue));
+        long micros = access.nextMicros();
+        LaneCall.Subject subject =
+                new LaneCall.Subject(OutboxLayout.targetOf(queue), handlers.whatOf(first.call()));
+        boolean hangs = detached.hangs(subject);
+        RuntimeException failure = detached.refusal(subject);
+        if (failure == null) {
+            begin(queue, subject);
+            try {
+                failure = writes.deliver(queue, first, micros);
+            } catch (UnknownCommand | RejectedException later) {
+                failure = later;
+            } catch (VirtualMachineError | LinkageError ofJvm) {
+                failure = Handlers.threw(subject.what(), ofJvm, Handlers.Place.DELIVERY).cause();
+            } finally {
+                end();
+            }
+        }
+        if (failure != null) {
+            copy.rollBack();
+            rows.fail(queue, String.valueOf(failure.getMessage()), hangs, micros);
+        }
+        return failure == null;
+    }
+
+    private synchronized void begin(EntityName queue, LaneCall.Subject subject) {
+        queueOfCall = queue;
+        call = LaneCall.onView(subject, rows.store().source());
+    }
+
+    private synchronized void end() {
+        LaneCall ended = Objects.requireNonNull(call);
+        var _ = ended.end();
+        if (ended.isAbandoned()) {
+            detached.remove(ended);
+        }
+        call = null;
+    }
+
+    /// Interrupts a handler that still runs after the transaction has failed. Any thread.
+    ///
+    /// @return its queue; null for none
+    synchronized @Nullable EntityName abandon() {
+        if (call == null) {
+            return null;
+        }
+        detached.add(call);
+        call.abandon();
+        return queueOfCall;
+    }
+
+    @Override
+    public void savepoint() {
+        copy.savepoint();
+    }
+
+    @Override
+    public void rollBack() {
+        copy.rollBack();
+    }
+
+    @Override
+    public List<SlotBytes> writes() {
+        return copy.writes();
+    }
+}

@@ -1,0 +1,327 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.entity.wire.EntityRequest.Outbox.Action;
+import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
+import dev.quorate.node.ClusterView;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.transaction.TransactionJob;
+import dev.quorate.transaction.SlotBytes;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.SlotSet;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+
+/// Delivers the messages of the groups that this node leads, with one transaction at a time for
+/// each pair of groups (ADR 102). Thread-safe.
+final class MessageDispatcher {
+    /// Senders wait for a delivery, so its deadline is short. A slow handler gets that of a timer.
+    private static final Duration DEADLINE = Duration.ofSeconds(2);
+
+    private static final Duration SLOW_DEADLINE = Duration.ofSeconds(30);
+    private static final Duration PROBE = Duration.ofSeconds(1);
+
+    /// After this time, a transaction begins no further message.
+    private static final long BODY_NANOS = 100_000_000;
+
+    /// The longest rest of a sender's slot; also the time that a discarded run gets to end.
+    private static final long REST_NANOS_MAX = 100_000_000;
+
+    private static final long BUSY = Long.MAX_VALUE;
+
+    private final OutboxPort port;
+    private final Scheduler scheduler;
+    private final Map<GroupPair, Route> routes = new LinkedHashMap<>();
+
+    /// For the slots of senders, the time until which they rest, or [#BUSY].
+    private final Map<Integer, Long> resting = new HashMap<>();
+
+    /// The groups of targets whose last delivery has failed, with the cause once a probe has too.
+    private final Map<GroupId, String> suspects = new HashMap<>();
+
+    /// The queues whose handlers have exceeded the short deadline.
+    private final Set<EntityName> slow = new HashSet<>();
+
+    private boolean isWakeUpPlanned;
+
+    private record GroupPair(GroupId source, GroupId target) {}
+
+    private static final class Route {
+        final GroupPair groups;
+        final Map<Integer, List<Ticket>> bySlot = new LinkedHashMap<>();
+        boolean isBusy;
+
+        Route(GroupPair groups) {
+            this.groups = groups;
+        }
+
+        void add(Ticket ticket) {
+            bySlot.computeIfAbsent(ticket.name().slot(), _ -> new ArrayList<>(1)).add(ticket);
+        }
+    }
+
+    private record Batch(Route route, List<Ticket> tickets, boolean isSlow, long startedNanos) {}
+
+    MessageDispatcher(OutboxPort port) {
+        this.port = port;
+        scheduler = port.node.scheduler();
+    }
+
+    synchronized void add(GroupId source, Ticket ticket) {
+        ClusterView.Group target =
+                port.cluster
+                        .view()
+                        .groupOf(KeySlot.vshardOfSlot(OutboxLayout.targetOf(ticket.name()).slot()));
+        routes.computeIfAbsent(
+                        new GroupPair(source, target == null ? source : target.id()), Route::new)
+                .add(ticket);
+    }
+
+    /// Starts a transaction on each idle route that has messages.
+    void start() {
+        List<Runnable> actions = new ArrayList<>(0);
+        synchronized (this) {
+            for (Route route : routes.values()) {
+                if (!route.isBusy
+                        && !route.bySlot.isEmpty()
+                        && !port.isClosed()
+                        && port.leads(route.groups.source())) {
+                    plan(route, actions);
+                }
+            }
+        }
+        actions.forEach(Runnable::run);
+    }
+
+    private void plan(Route route, List<Runnable> actions) {
+        String down = suspects.get(route.groups.target());
+        if (down == null) {
+            List<Ticket> tickets = take(route);
+            if (!tickets.isEmpty()) {
+                route.isBusy = true;
+                tickets.forEach(one -> resting.put(one.name().slot(), BUSY));
+                Batch batch =
+                        new Batch(
+                                route,
+                                tickets,
+                                slow.remove(tickets.getFirst().name()),
+                                scheduler.nanos());
+                actions.add(() -> submit(batch));
+            }
+        } else if (!down.isEmpty()) {
+            // their tickets are needed for other targets
+            route.bySlot.values().stream()
+                    .flatMap(List::stream)
+                    .filter(one -> !one.isObsolete())
+                    .forEach(one -> actions.add(() -> fail(one, down)));
+            route.bySlot.clear();
+        }
+    }
+
+    /// The oldest tickets whose slots do not rest. A slow queue goes alone.
+    private List<Ticket> take(Route route) {
+        List<Ticket> batch = new ArrayList<>();
+        long nowNanos = scheduler.nanos();
+        boolean hasRoom = true;
+        for (var slots = route.bySlot.entrySet().iterator(); hasRoom && slots.hasNext(); ) {
+            Map.Entry<Integer, List<Ticket>> slot = slots.next();
+            long untilNanos = resting.getOrDefault(slot.getKey(), nowNanos);
+            if (untilNanos == BUSY || untilNanos - nowNanos > 0) {
+                wakeUpAt(untilNanos, nowNanos);
+                continue;
+            }
+            for (var own = slot.getValue().iterator(); hasRoom && own.hasNext(); ) {
+                Ticket next = own.next();
+                boolean isSlow = slow.contains(next.name());
+                if (next.isObsolete()) {
+                    own.remove();
+                } else if (!isSlow || batch.isEmpty()) {
+                    own.remove();
+                    batch.add(next);
+                    hasRoom = !isSlow && batch.size() < Delivery.MESSAGES_MAX;
+                }
+            }
+            if (slot.getValue().isEmpty()) {
+                slots.remove();
+            }
+        }
+        return batch;
+    }
+
+    private void wakeUpAt(long untilNanos, long nowNanos) {
+        if (untilNanos != BUSY && !isWakeUpPlanned) {
+            isWakeUpPlanned = true;
+            scheduler.after(
+                    untilNanos - nowNanos,
+                    () -> {
+                        synchronized (this) {
+                            isWakeUpPlanned = false;
+                        }
+                        start();
+                    });
+        }
+    }
+
+    private void submit(Batch batch) {
+        List<SlotBytes> reads =
+                batch.tickets().stream().flatMap(Delivery::firstReads).distinct().toList();
+        List<Delivery> runs = new CopyOnWriteArrayList<>();
+        var _ =
+                port.node
+                        .runner()
+                        .run(
+                                new TransactionJob<Delivery, Integer>(
+                                        TransactionJob.Mode.ALONE,
+                                        batch.tickets().getFirst().name().slot(),
+                                        SlotSet.of(
+                                                reads.stream().mapToInt(SlotBytes::slot).toArray()),
+                                        reads,
+                                        access -> new Delivery(port.handlers, port.shared, access),
+                                        run -> {
+                                            runs.add(run);
+                                            return body(run, batch.tickets());
+                                        },
+                                        batch.isSlow() ? SLOW_DEADLINE : DEADLINE))
+                        .whenComplete((count, failure) ->
+                                scheduler.after(
+                                        failure == null ? 0 : REST_NANOS_MAX,
+                                        () -> {
+                                            if (failure == null) {
+                                                ended(batch, count);
+                                            } else {
+                                                failed(batch, runs, failure);
+                                            }
+                                        }));
+    }
+
+    private int body(Delivery run, List<Ticket> tickets) {
+        long untilNanos = scheduler.nanos() + BODY_NANOS;
+        try {
+            return scheduler.join(
+                    CompletableFuture.supplyAsync(
+                            () -> run.run(tickets, () -> scheduler.nanos() - untilNanos < 0),
+                            port::runAlone));
+        } catch (CompletionException wrapped) {
+            if (wrapped.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw wrapped.getCause() instanceof RuntimeException cause ? cause : wrapped;
+        }
+    }
+
+    /// @param count the tickets at its start that have ended
+    private void ended(Batch batch, int count) {
+        synchronized (this) {
+            long nowNanos = scheduler.nanos();
+            long restNanos = Math.min(REST_NANOS_MAX, 2 * (nowNanos - batch.startedNanos()));
+            batch.tickets().forEach(one -> resting.put(one.name().slot(), nowNanos + restNanos));
+            batch.tickets().subList(count, batch.tickets().size()).forEach(batch.route()::add);
+            batch.route().isBusy = false;
+        }
+        start();
+    }
+
+    private void failed(Batch batch, List<Delivery> runs, Throwable failure) {
+        Set<EntityName> hung = new HashSet<>();
+        runs.forEach(run -> Optional.ofNullable(run.abandon()).ifPresent(hung::add));
+        boolean probes;
+        synchronized (this) {
+            slow.addAll(batch.isSlow() ? Set.of() : hung);
+            probes =
+                    hung.isEmpty()
+                            && suspects.putIfAbsent(batch.route().groups.target(), "") == null;
+        }
+        String late = "its handler has not returned in time";
+        for (Ticket one : batch.tickets()) {
+            if (!hung.contains(one.name())) {
+                fail(one, "the transaction that delivers it has failed: " + failure.getMessage());
+            } else if (batch.isSlow()) {
+                var _ = port.insist(one, Action.PARK, Bytes.utf8(late));
+            } else {
+                fail(one, late);
+            }
+        }
+        if (probes) {
+            probe(
+                    batch.route().groups.target(),
+                    OutboxLayout.targetOf(batch.tickets().getFirst().name()));
+        }
+        ended(batch, batch.tickets().size());
+    }
+
+    private void fail(Ticket ticket, String cause) {
+        var _ = port.fail(ticket, cause);
+    }
+
+    /// Reads from a group until it replies, so that no sender is locked in vain.
+    private void probe(GroupId group, EntityName target) {
+        Bytes query = new EntityRequest.Locate(target.type(), target.name().toUtf8()).encode();
+        var _ =
+                port.cluster
+                        .shards()
+                        .ask(
+                                KeySlot.vshardOfSlot(target.slot()),
+                                query,
+                                ReadLevel.LINEARIZABLE,
+                                PROBE,
+                                Reach.FORWARD)
+                        .whenComplete((outcome, _) -> {
+                            boolean isUp = outcome instanceof Outcome.Applied;
+                            synchronized (this) {
+                                suspects.compute(
+                                        group,
+                                        (_, _) ->
+                                                isUp
+                                                        ? null
+                                                        : "the group of its target does not reply");
+                            }
+                            if (!isUp && !port.isClosed()) {
+                                scheduler.after(REST_NANOS_MAX, () -> probe(group, target));
+                            }
+                            scheduler.after(0, this::start);
+                        });
+    }
+
+    /// Forgets obsolete tickets, and rests that have ended.
+    ///
+    /// @return whether anything remains
+    synchronized boolean sweep() {
+        long nowNanos = scheduler.nanos();
+        resting.values().removeIf(untilNanos -> untilNanos != BUSY && untilNanos - nowNanos <= 0);
+        for (Route route : routes.values()) {
+            route.bySlot.values().forEach(own -> own.removeIf(Ticket::isObsolete));
+            route.bySlot.values().removeIf(List::isEmpty);
+        }
+        routes.values().removeIf(route -> !route.isBusy && route.bySlot.isEmpty());
+        return !routes.isEmpty() || !resting.isEmpty();
+    }
+
+    /// Passes the first waiting ticket of each slot, and why it waits.
+    synchronized void forEachWaiting(BiConsumer<Ticket, String> visitor) {
+        for (Route route : routes.values()) {
+            if (port.leads(route.groups.source())) {
+                route.bySlot.values().stream()
+                        .map(List::getFirst)
+                        .filter(one -> !one.isObsolete())
+                        .forEach(one -> visitor.accept(one, "older messages are being delivered"));
+            }
+        }
+    }
+}

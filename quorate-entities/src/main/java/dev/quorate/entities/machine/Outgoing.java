@@ -1,0 +1,105 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.EntityLimits;
+import dev.quorate.entity.EntityType;
+import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.message.Write;
+import dev.quorate.node.call.EntityCall;
+import dev.quorate.node.call.HandlerContext;
+import dev.quorate.types.Bytes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+/// The messages and tasks of one call of a handler, checked and encoded (rule M10).
+final class Outgoing {
+    private final Handlers handlers;
+    private final Handlers.Place place;
+    private final long micros;
+    private final List<OutboxEntry> entries = new ArrayList<>(0);
+    private final Set<EntityName> targets = new HashSet<>();
+    private long bytes;
+    private int deletions;
+    private boolean awaitsHandlers;
+
+    Outgoing(Handlers handlers, Handlers.Place place, long micros) {
+        this.handlers = handlers;
+        this.place = place;
+        this.micros = micros;
+    }
+
+    /// Their generations count the deletions of this call.
+    List<OutboxEntry> entries() {
+        return entries;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    int deletions() {
+        return deletions;
+    }
+
+    /// Whether it has started a task before this node has registered any.
+    boolean awaitsHandlers() {
+        return awaitsHandlers;
+    }
+
+    void deleted() {
+        deletions++;
+    }
+
+    void send(String type, String key, Write<?> message, CallGuard guard) {
+        requireFeature();
+        EntityRequest.Call call =
+                EntityRequest.Call.of(
+                        EntityCall.hosted(handlers.types(), type), key, message, null);
+        if (targets.add(EntityName.of(type, key)) && targets.size() > EntityLimits.TARGETS) {
+            throw guard.tooMuch("sends to more than " + EntityLimits.TARGETS + " entities");
+        }
+        add(OutboxEntry.ofMessage(call, micros, deletions, /* isResult= */ false), guard);
+    }
+
+    String start(EntityType sender, Object task, CallGuard guard) {
+        requireFeature();
+        HandlerContext node = handlers.context().get();
+        String id = uuid(node.randomId(), node.randomId());
+        Class<?> type = handlers.tasks().classOf(task);
+        if (type == null) {
+            awaitsHandlers = true;
+        } else {
+            Bytes payload = handlers.tasks().formatOf(sender, type).encodeRequest(task);
+            add(OutboxEntry.ofTask(id, type.getSimpleName(), payload, micros, deletions), guard);
+        }
+        return id;
+    }
+
+    /// Of version 4, since some systems check that.
+    private static String uuid(long high, long low) {
+        return new UUID((high & ~0xf000L) | 0x4000L, (low >>> 1) | Long.MIN_VALUE).toString();
+    }
+
+    private void requireFeature() {
+        if (place == Handlers.Place.LOG
+                || (place == Handlers.Place.COPY && !handlers.context().get().hasEffects())) {
+            throw new EntityException(
+                    EntityException.Kind.HANDLER_FAILED,
+                    "messages and tasks need cluster version 6: see `quorate upgrade`");
+        }
+    }
+
+    private void add(OutboxEntry entry, CallGuard guard) {
+        guard.write(entry.bytes());
+        if (entries.size() == EntityLimits.OUTBOX_ITEMS) {
+            throw guard.tooMuch(
+                    "has more than " + EntityLimits.OUTBOX_ITEMS + " messages and tasks");
+        }
+        entries.add(entry);
+        bytes += entry.bytes();
+    }
+}

@@ -1,0 +1,84 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.api.UnknownCommand;
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.EntityFormats;
+import dev.quorate.entity.EntityType;
+import dev.quorate.entity.StoredType;
+import dev.quorate.entity.Tasks;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// The classes of tasks that a node has registered, and their formats. Thread-safe.
+final class TaskCatalog {
+    private final Map<Format, StoredType> formats = new ConcurrentHashMap<>();
+    private volatile @Nullable Tasks tasks;
+    private volatile boolean learnsClasses;
+
+    private record Format(EntityFormats formats, Class<?> type) {}
+
+    void register(Tasks next) {
+        tasks = next;
+    }
+
+    boolean isRegistered() {
+        return tasks != null;
+    }
+
+    /// For a tester: every class can be started, and its tasks do nothing.
+    void learnClasses() {
+        learnsClasses = true;
+        tasks = Tasks.of();
+    }
+
+    /// Null if the node has no handler for it.
+    Tasks.@Nullable Definition find(String name) {
+        Tasks known = tasks;
+        return known == null ? null : known.byName().get(name);
+    }
+
+    /// The registered class of a task; null while none are registered.
+    ///
+    /// @throws EntityException if it is not among them
+    @Nullable Class<?> classOf(Object task) {
+        Tasks known = tasks;
+        if (known == null) {
+            return null;
+        }
+        Class<?> own = EntityFormats.classOf(task);
+        Tasks.Definition named = known.byName().get(own.getSimpleName());
+        if (named != null && named.type().equals(own)) {
+            return own;
+        }
+        for (Tasks.Definition one : known.byName().values()) {
+            if (one.type().isInstance(task)) {
+                return one.type();
+            }
+        }
+        if (!learnsClasses) {
+            throw new EntityException(
+                    EntityException.Kind.UNKNOWN_MESSAGE,
+                    "this node has no handler for the task %s, only for %s: add it with Tasks.on"
+                            .formatted(own.getName(), known.byName().keySet()));
+        }
+        tasks = known.on(own, (_, _) -> null);
+        return own;
+    }
+
+    /// @param sender has the modules of Jackson; null if it is not hosted
+    StoredType formatOf(@Nullable EntityType sender, Class<?> type) {
+        return formats.computeIfAbsent(
+                new Format(sender == null ? EntityFormats.STANDARD : sender.formats(), type),
+                one -> one.formats().strict(type, "the task " + type.getSimpleName()));
+    }
+
+    /// @throws UnknownCommand if this program lacks its class, or cannot read it
+    Object decode(@Nullable EntityType sender, OutboxEntry task) {
+        Tasks.Definition definition = find(task.name());
+        if (definition == null) {
+            throw new UnknownCommand("this node has no handler for the task " + task.name());
+        }
+        return formatOf(sender, definition.type()).decode(task.payload());
+    }
+}

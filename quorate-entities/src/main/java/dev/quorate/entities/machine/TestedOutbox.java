@@ -1,0 +1,236 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.api.StateMachine;
+import dev.quorate.boundary.UserCode;
+import dev.quorate.effect.Revision;
+import dev.quorate.entity.EntityFormats;
+import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.entity.wire.EntityRequest.Outbox.Action;
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.entity.wire.OutboxItem;
+import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.kv.keyspace.Keyspace;
+import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
+import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.kv.transfer.RowEffect;
+import dev.quorate.message.Refusal;
+import dev.quorate.message.Write;
+import dev.quorate.node.transaction.SlotAccess;
+import dev.quorate.session.SessionKey;
+import dev.quorate.transaction.SlotBytes;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.SlotSet;
+import dev.quorate.types.VShardId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The outboxes of a machine outside a cluster: a test decides when their items go out. It uses the
+/// writes of a node. Not thread-safe.
+public final class TestedOutbox {
+    private final NodeHandlers node;
+    private final EntityMachine machine;
+    private final Log log;
+    private final Handlers handlers;
+    private final List<Ticket> tickets = new ArrayList<>();
+
+    /// The log of the machine.
+    public interface Log {
+        /// A time after all entries.
+        long nextMicros();
+
+        /// Appends and applies a command.
+        void apply(Bytes command);
+
+        /// Sends a request to the leader.
+        EntityResult evaluate(EntityRequest request);
+
+        /// Lets the leader take the items that are due.
+        void takeDue();
+
+        /// A handler has failed.
+        void failed(Throwable cause);
+    }
+
+    /// A stored message or task.
+    ///
+    /// @param type of the target; for a task, of its entity
+    /// @param key the same
+    /// @param taskId empty for a message
+    public record Item(String type, String key, Object content, String taskId) {}
+
+    TestedOutbox(NodeHandlers node, EntityMachine machine, Log log) {
+        this.node = node;
+        this.machine = machine;
+        this.log = log;
+        handlers = node.reportingTo(() -> UserCode.of((_, cause) -> log.failed(cause)));
+        node.tasks().learnClasses();
+        node.dispatcher().set((_, due) -> tickets.addAll(due));
+    }
+
+    /// The rows of all outboxes whose kind begins with a text.
+    private List<EntityName> rowsOf(String kind) {
+        Keyspace keys = machine.keyspace();
+        List<EntityName> found = new ArrayList<>();
+        if (keys.entities().sizes().keySet().stream()
+                .anyMatch(type -> type.contains(EntityName.OUTBOX + "." + kind))) {
+            keys.entities()
+                    .source()
+                    .scan(
+                            keys.rows().entityFrom(0, Bytes.EMPTY),
+                            keys.rows().entityFrom(VShardId.COUNT, Bytes.EMPTY),
+                            (row, _) -> found.add(Rows.entityOf(row)));
+        }
+        return found.stream()
+                .filter(row -> row.isInOutbox() && row.kind().startsWith(kind))
+                .toList();
+    }
+
+    private OutboxEntry entryOf(EntityName row) {
+        return Objects.requireNonNull(OutboxEntry.in(machine.keyspace().entities().head(row)));
+    }
+
+    private List<Item> items(String kind) {
+        return rowsOf(kind).stream()
+                .sorted(Comparator.comparingLong(row -> entryOf(row).createdMicros()))
+                .map(row -> itemOf(row.owner(), entryOf(row)))
+                .toList();
+    }
+
+    private Item itemOf(EntityName owner, OutboxEntry entry) {
+        Object content = handlers.decode(owner, entry);
+        return entry.isTask()
+                ? new Item(owner.type(), owner.name().toUtf8(), content, entry.key())
+                : new Item(entry.target(), entry.key(), content, "");
+    }
+
+    public List<Item> messages() {
+        return items(OutboxLayout.MESSAGE);
+    }
+
+    public List<Item> tasks() {
+        return items(OutboxLayout.TASK);
+    }
+
+    /// The items that fail, or are kept aside.
+    public List<OutboxItem> failing() {
+        return rowsOf(EntityName.FAILING).stream()
+                .flatMap(mark ->
+                        OutboxLayout.describe(mark, machine.keyspace().entities()::head).stream())
+                .toList();
+    }
+
+    /// Runs one transaction for the queue that has been due longest.
+    ///
+    /// @return false if none is due
+    public boolean deliverOne() {
+        log.takeDue();
+        tickets.removeIf(Ticket::isObsolete);
+        Ticket next =
+                tickets.stream()
+                        .filter(one -> OutboxLayout.isQueue(one.name()))
+                        .findFirst()
+                        .orElse(null);
+        if (next != null) {
+            Delivery run = new Delivery(handlers, node, new Access());
+            var _ = run.run(List.of(next), () -> true);
+            run.writes().forEach(this::commit);
+        }
+        return next != null;
+    }
+
+    private void commit(SlotBytes write) {
+        long expected = machine.keyspace().entities().revisions().of(write.slot());
+        Revision revision = new Revision(write.slot(), log.nextMicros());
+        log.apply(
+                new RowEffect(revision, expected, Bytes.EMPTY, List.of(write.content()))
+                        .encode(1, Integer.MAX_VALUE)
+                        .command());
+    }
+
+    /// Ends a task with its result, as a node does.
+    ///
+    /// @param result null for none
+    public void finish(Item task, @Nullable Write<?> result) {
+        Bytes call =
+                result == null
+                        ? Bytes.EMPTY
+                        : EntityRequest.Call.of(
+                                        handlers.type(task.type()), task.key(), result, null)
+                                .encode();
+        if (!end(task, Action.FINISH, call)) {
+            var _ = end(task, Action.STORE, call);
+        }
+    }
+
+    /// Ends a task with a refusal.
+    public void refuse(Item task, Refusal refusal) {
+        EntityFormats formats = handlers.type(task.type()).formats();
+        var _ =
+                end(
+                        task,
+                        Action.REFUSE,
+                        EntityResult.Refused.of(task.type(), formats, refusal).encode());
+    }
+
+    private boolean end(Item task, Action action, Bytes content) {
+        String name = Objects.requireNonNull(node.tasks().classOf(task.content())).getSimpleName();
+        String id = OutboxLayout.TASK + name + "#" + task.taskId();
+        return log.evaluate(
+                        new EntityRequest.Outbox(task.type(), task.key(), id, action, 0, content))
+                instanceof EntityResult.Value;
+    }
+
+    /// The rows of the machine, which nothing else changes meanwhile.
+    private final class Access implements SlotAccess {
+        private final long lockedMicros = log.nextMicros();
+
+        @Override
+        public List<Bytes> read(List<SlotBytes> queries) {
+            return queries.stream().map(one -> readUncached(one.slot(), one.content())).toList();
+        }
+
+        @Override
+        public Bytes readUncached(int slot, Bytes query) {
+            return machine.query(
+                    query,
+                    new StateMachine.QueryContext(0, lockedMicros, lockedMicros, Long.MAX_VALUE));
+        }
+
+        @Override
+        public void lock(SlotSet slots) {}
+
+        @Override
+        public long stampOf(int slot) {
+            return lockedMicros;
+        }
+
+        @Override
+        public GroupId groupOf(int slot) {
+            return new GroupId(1);
+        }
+
+        @Override
+        public long nextMicros() {
+            return log.nextMicros();
+        }
+
+        @Override
+        public void writeAhead(int slot, Bytes command, Bytes cleanUp) {
+            throw new UnsupportedOperationException("a delivery writes only with its commit");
+        }
+
+        @Override
+        public @Nullable Bytes keptResult(SessionKey id, int slot) {
+            return null;
+        }
+
+        @Override
+        public void keepResult(SessionKey id, int slot, Bytes result) {
+            throw new UnsupportedOperationException("a delivery has no result");
+        }
+    }
+}

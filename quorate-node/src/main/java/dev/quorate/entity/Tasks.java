@@ -1,0 +1,88 @@
+package dev.quorate.entity;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The handlers of the tasks that entities start. Every node registers the same ones: see
+/// [dev.quorate.node.Quorate#register(Tasks)]. Immutable.
+///
+/// ```java
+/// Tasks.of().on(Charge.class, (task, charge) -> new Charged(bank.charge(task.id(), charge)));
+/// ```
+public final class Tasks {
+    private static final int CONCURRENCY_MAX = 1_000;
+    private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
+
+    private final Map<String, Definition> byName;
+
+    /// One class of tasks.
+    ///
+    /// @hidden
+    public record Definition(
+            Class<?> type, int concurrency, Duration timeout, TaskHandler<Object> handler) {
+        /// Stored with each task.
+        public String name() {
+            return type.getSimpleName();
+        }
+    }
+
+    private Tasks(Map<String, Definition> byName) {
+        this.byName = Collections.unmodifiableMap(byName);
+    }
+
+    /// No handlers yet.
+    public static Tasks of() {
+        return new Tasks(Map.of());
+    }
+
+    /// Handles a class of tasks, or a sealed interface. Its simple name is stored with each task.
+    public <T> Tasks on(Class<T> type, TaskHandler<? super T> handler) {
+        return on(type, handler.concurrency(), handler);
+    }
+
+    /// The same with the number that run at once on each node.
+    public <T> Tasks on(Class<T> type, int concurrency, TaskHandler<? super T> handler) {
+        return on(type, concurrency, handler.timeout(), handler);
+    }
+
+    /// The same with the time after which an attempt is interrupted.
+    public <T> Tasks on(
+            Class<T> type, int concurrency, Duration timeout, TaskHandler<? super T> handler) {
+        if (concurrency < 1
+                || concurrency > CONCURRENCY_MAX
+                || !timeout.isPositive()
+                || timeout.compareTo(TIMEOUT_MAX) > 0) {
+            throw new IllegalArgumentException(
+                    "the task %s needs a concurrency from 1 to %d, and a positive timeout of at most a year"
+                            .formatted(type.getSimpleName(), CONCURRENCY_MAX));
+        }
+        Definition added =
+                new Definition(
+                        type,
+                        concurrency,
+                        timeout,
+                        (task, input) -> handler.run(task, type.cast(input)));
+        return and(new Tasks(Map.of(EntityType.requireName(added.name()), added)));
+    }
+
+    /// These handlers and further ones.
+    public Tasks and(Tasks further) {
+        Map<String, Definition> all = new TreeMap<>(byName);
+        further.byName.forEach((name, added) -> {
+            if (all.put(name, added) != null) {
+                throw new IllegalArgumentException(
+                        "two classes of tasks have the name " + name + ": rename one");
+            }
+        });
+        return new Tasks(all);
+    }
+
+    /// The classes by name.
+    ///
+    /// @hidden
+    public Map<String, Definition> byName() {
+        return byName;
+    }
+}

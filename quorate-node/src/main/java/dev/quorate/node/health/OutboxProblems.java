@@ -1,0 +1,95 @@
+package dev.quorate.node.health;
+
+import dev.quorate.entity.LogTime;
+import dev.quorate.entity.wire.HandlerReport;
+import dev.quorate.entity.wire.OutboxItem;
+import dev.quorate.entity.wire.OutboxReport;
+import dev.quorate.metadata.TaskPause;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.PrintableText;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/// The lasting problems of messages and tasks. Pure.
+final class OutboxProblems {
+    private static final long DELAY_MICROS_MAX = 30_000_000;
+    private static final int KEY_LENGTH_MAX = 100;
+
+    private OutboxProblems() {}
+
+    static List<Problem> of(Evidence evidence) {
+        List<Problem> all = new ArrayList<>();
+        String pause = TaskPause.causeIn(evidence.metadata());
+        Map<String, OutboxReport.Failing> failing = new TreeMap<>();
+        boolean hasTasks = false;
+        for (HealthReport report : evidence.reports()) {
+            OutboxReport own =
+                    Objects.requireNonNullElse(report.handlers(), HandlerReport.NONE).outbox();
+            own.failing()
+                    .forEach(one -> failing.merge(one.oldest().type(), one, OutboxProblems::merge));
+            hasTasks |= own.backlog().stream().anyMatch(OutboxReport.Backlog::hasTasks);
+            if (own.delayMicros() > DELAY_MICROS_MAX && pause.isEmpty()) {
+                all.add(delayed(report.id(), own));
+            }
+        }
+        failing.values().forEach(one -> all.add(failing(one)));
+        if (hasTasks && !pause.isEmpty()) {
+            all.add(
+                    Problem.Kind.TASKS_PAUSED.warning(
+                            "cluster",
+                            "Tasks wait for an operator after %s.".formatted(pause),
+                            "They may have run before. Unless this is a drill, let them run with"
+                                    + " `quorate outbox --resume`."));
+        }
+        return all;
+    }
+
+    /// Several nodes have replicas of the same items.
+    private static OutboxReport.Failing merge(
+            OutboxReport.Failing one, OutboxReport.Failing other) {
+        return new OutboxReport.Failing(
+                Math.max(one.count(), other.count()),
+                one.oldest().createdMicros() <= other.oldest().createdMicros()
+                        ? one.oldest()
+                        : other.oldest());
+    }
+
+    private static Problem failing(OutboxReport.Failing items) {
+        OutboxItem oldest = items.oldest();
+        return Problem.Kind.OUTBOX_FAILING.warning(
+                oldest.type(),
+                "Messages or tasks of entity %s fail, at least %d; the oldest is %s from key %s, since %s: %s."
+                        .formatted(
+                                oldest.type(),
+                                items.count(),
+                                oldest.what(),
+                                PrintableText.line(
+                                        oldest.key()
+                                                .substring(
+                                                        0,
+                                                        Math.min(
+                                                                KEY_LENGTH_MAX,
+                                                                oldest.key().length()))),
+                                LogTime.instant(oldest.createdMicros())
+                                        .truncatedTo(ChronoUnit.SECONDS),
+                                PrintableText.line(oldest.error())),
+                (oldest.retryMicros() == Long.MAX_VALUE
+                                ? "It waits for an operator."
+                                : "It is retried at least every five minutes.")
+                        + " `quorate outbox %s --failing` lists them; `--retry-all` tries them now, and `--drop` removes one."
+                                .formatted(oldest.type()));
+    }
+
+    private static Problem delayed(NodeId node, OutboxReport report) {
+        return Problem.Kind.OUTBOX_DELAYED.warning(
+                node,
+                "Node %d is more than %d seconds behind with %s."
+                        .formatted(node.value(), DELAY_MICROS_MAX / 1_000_000, report.delayed()),
+                "`quorate outbox` shows the backlog. Register the same tasks on every node, and"
+                        + " raise their concurrency if they are slow.");
+    }
+}

@@ -1,0 +1,159 @@
+package dev.quorate.kv.keyspace;
+
+import dev.quorate.kv.engine.RowSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+
+/// Finds the queues and tasks of a group that are due, and remembers which ones the leader has
+/// taken (ADR 102). Each type of rows has its own order and quota, so that its backlog delays no
+/// other. One lane owns it.
+public final class OutboxIndex {
+    /// The tickets of one type, and the size of their rows.
+    private static final int TICKETS_MAX = 2_048;
+
+    private static final long TICKET_BYTES_MAX = 1 << 20;
+
+    private final RowSource stored;
+    private final Rows rows;
+    private final Map<String, TimerIndex> attempts = new TreeMap<>();
+    private final Map<String, Taken> taken = new HashMap<>();
+
+    private static final class Taken {
+        final Map<EntityName, Ticket> tickets = new HashMap<>();
+        long bytes;
+
+        boolean hasRoom() {
+            return tickets.size() < TICKETS_MAX && bytes < TICKET_BYTES_MAX;
+        }
+    }
+
+    /// A row that is due. Its holder must try until the row has another time. Thread-safe.
+    public static final class Ticket {
+        private final EntityName name;
+        private final EntityHead head;
+        private volatile boolean isObsolete;
+
+        Ticket(EntityName name, EntityHead head) {
+            this.name = name;
+            this.head = head;
+        }
+
+        public EntityName name() {
+            return name;
+        }
+
+        /// The row when the ticket was taken.
+        public EntityHead head() {
+            return head;
+        }
+
+        /// Whether this replica has applied another time or a removal since, or was closed.
+        public boolean isObsolete() {
+            return isObsolete;
+        }
+
+        private long bytes() {
+            return name.name().length() + head.bytes();
+        }
+    }
+
+    /// @param stored includes unwritten changes
+    OutboxIndex(RowSource stored, Rows rows) {
+        this.stored = stored;
+        this.rows = rows;
+    }
+
+    /// Reads the stored rows of these types again.
+    void load(Set<String> types) {
+        attempts.clear();
+
+        for (String type : types) {
+            if (type.contains(EntityName.OUTBOX)) {
+                var _ = indexOf(type);
+            }
+        }
+    }
+
+    private TimerIndex indexOf(String type) {
+        return attempts.computeIfAbsent(type, _ -> new TimerIndex(stored, rows.attempts(type)));
+    }
+
+    private Taken takenOf(String type) {
+        return taken.computeIfAbsent(type, _ -> new Taken());
+    }
+
+    /// A row was stored or removed.
+    ///
+    /// @return the index of its time
+    TimerIndex changed(EntityName name, boolean hasAnotherTime) {
+
+        Taken own = takenOf(name.type());
+        Ticket ticket = hasAnotherTime ? own.tickets.remove(name) : null;
+        if (ticket != null) {
+            ticket.isObsolete = true;
+            own.bytes -= ticket.bytes();
+        }
+        return indexOf(name.type());
+    }
+
+    private static boolean marksFailures(String type) {
+        return type.endsWith(EntityName.OUTBOX + "." + EntityName.FAILING);
+    }
+
+    /// A log time before which [#take] finds nothing.
+    long firstMicros(IntPredicate isOpen) {
+        long first = Cell.NEVER;
+        for (Map.Entry<String, TimerIndex> one : attempts.entrySet()) {
+            if (!marksFailures(one.getKey()) && takenOf(one.getKey()).hasRoom()) {
+                first = Math.min(first, one.getValue().firstMicros(isOpen));
+            }
+        }
+        return first;
+    }
+
+    /// New tickets for the rows that are due, the oldest of each type first.
+    List<Ticket> take(long micros, IntPredicate isOpen) {
+        List<Ticket> found = new ArrayList<>();
+        attempts.forEach((type, index) -> {
+            Taken own = takenOf(type);
+            while (!marksFailures(type) && own.hasRoom()) {
+                TimerIndex.Timer due = index.pass(micros, isOpen);
+                if (due == null) {
+                    break;
+                }
+                EntityName name = EntityName.decode(due.name());
+                if (!own.tickets.containsKey(name)) {
+                    Ticket ticket =
+                            new Ticket(name, EntityHead.decode(stored.get(rows.entity(name))));
+                    own.tickets.put(name, ticket);
+                    own.bytes += ticket.bytes();
+                    found.add(ticket);
+                }
+            }
+        });
+        return found;
+    }
+
+    /// For each type of senders, the mark of its oldest item that fails.
+    public List<EntityName> oldestFailures() {
+        List<EntityName> marks = new ArrayList<>(0);
+        attempts.forEach((type, index) -> {
+            TimerIndex.Timer first = marksFailures(type) ? index.due(Cell.NEVER, _ -> true) : null;
+            if (first != null) {
+                marks.add(EntityName.decode(first.name()));
+            }
+        });
+        return marks;
+    }
+
+    /// The replica closes, or gets other rows.
+    public void abandon() {
+        taken.values().forEach(own -> own.tickets.values().forEach(one -> one.isObsolete = true));
+        taken.clear();
+    }
+}

@@ -273,6 +273,8 @@ final class Mutants {
         // most tests of rows and of the listener use the commands of Redis
         boolean isBelowStore = module.equals("quorate-rows") || module.equals("quorate-listener");
         classPath.append(isBelowStore ? ":../" + module + "/target/test-classes" : "");
+        // the messages have no tests of their own
+        String tested = module.equals("quorate-messages") ? "quorate-client" : module;
         // the timers in rows, and the calls of a node, are tested with entities
         if (module.equals("quorate-rows") || module.equals("quorate-node")) {
             classPath.append(":../quorate-entities/target/test-classes");
@@ -305,7 +307,7 @@ final class Mutants {
         Path output = home.resolve("output");
         ProcessBuilder process =
                 new ProcessBuilder(command)
-                        .directory(Path.of(isBelowStore ? "quorate-kv" : module).toFile())
+                        .directory(Path.of(isBelowStore ? "quorate-kv" : tested).toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile());
         process.environment().put("LC_ALL", "C.UTF-8");

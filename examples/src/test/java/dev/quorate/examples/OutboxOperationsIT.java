@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,11 +83,16 @@ class OutboxOperationsIT {
                             1,
                             Duration.ofSeconds(1),
                             (_, job) -> {
+                                if (job.text().equals("swallow") && jobs.add("swallowed")) {
+                                    while (!Thread.interrupted()) {
+                                        LockSupport.park();
+                                    }
+                                    return null;
+                                }
                                 misbehave(job.text());
                                 jobs.add(job.text());
                                 return new Text("done");
-                            })
-                    .on(Other.class, (_, _) -> new Text("done"));
+                            });
 
     private void misbehave(String text) {
         while (isBroken && text.equals("hang")) {
@@ -107,7 +111,10 @@ class OutboxOperationsIT {
 
     private TestCluster start(String name) {
         TestCluster cluster = TestCluster.start(directory.resolve(name), Entities.of(box));
-        IntStream.rangeClosed(1, 3).forEach(node -> cluster.node(node).register(tasks));
+        for (int node = 1; node <= 3; node++) {
+            cluster.node(node).register(tasks);
+            cluster.node(node).register(Tasks.of().on(Other.class, (_, _) -> new Text("done")));
+        }
         return cluster;
     }
 
@@ -138,11 +145,15 @@ class OutboxOperationsIT {
                                             "to.box#sleeper: Text .* waits for an operator")
                                     .contains(
                                             "to.box#thrower: Text and 1 more",
-                                            "the task Job has not returned within 1000 ms"));
+                                            "earlier attempts ignore their interrupts"));
 
             node.entity(box, "ada").ask(new Send("bob", "hello"));
             node.entity(box, "bob").ask(new Start("other"));
             awaitCount(node, "bob", 2);
+            // on the node of the hung task, with its class
+            node.entity(box, "{eve}2").ask(new Start("swallow"));
+            awaitCount(node, "{eve}2", 1);
+            awaitProblem(node, "the task Job of entity box, key eve");
             try (InputStream metrics = URI.create(admin.url() + "/metrics").toURL().openStream()) {
                 assertThat(Bytes.wrap(metrics.readAllBytes()).toUtf8())
                         .contains(

@@ -295,4 +295,30 @@ class HandlerTest {
                         "Bag[points=[Point[colour=RED, x=1], Point[colour=RED, x=2]],"
                                 + " colours={a=[GREEN], z=[RED, BLUE]}, recent=[z, a]]");
     }
+
+    @Test
+    void manyNewCollectionsShareNoRowsWithThoseOfTheNextCall() {
+        record Refill(int times) implements Write<Boolean> {}
+        Sorted<Integer, Integer> all = Sorted.of("all", Integer.class, Integer.class);
+        EntityTester<Long> lists =
+                EntityTester.of(
+                        Entity.of("list", 0L)
+                                .with(all)
+                                .onWrite(
+                                        Refill.class,
+                                        (list, refill) -> {
+                                            for (int i = 0; i < refill.times(); i++) {
+                                                list.clear(all);
+                                                list.put(all, 1, i);
+                                            }
+                                            return true;
+                                        }));
+
+        lists.ask("{slot}a", new Refill(EntityLimits.NEW_COLLECTIONS));
+        lists.ask("{slot}b", new Refill(1));
+        lists.advance(Duration.ofSeconds(1));
+
+        assertThat(lists.<List<Integer>>inspect("{slot}b", list -> list.range(all).values()))
+                .containsExactly(0);
+    }
 }

@@ -9,9 +9,12 @@ import dev.quorate.entity.EntityHandle;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.EntityView;
 import dev.quorate.entity.Sorted;
+import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.call.HandlerContext;
+import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -114,6 +117,26 @@ class OutboxTest {
         boxes.advance(Duration.ofSeconds(1));
         boxes.deliver();
         assertThat(logOf("bob")).containsExactly("first", "throw", "last");
+    }
+
+    @Test
+    void aMessageThatFindsNoRoomChangesNothing() {
+        TestedLog log = new TestedLog(Entities.of(type).inMemory(), 1);
+        script = box -> box.send("box", "bob", new Note("second"));
+        log.evaluate(EntityRequest.Call.of(type.type(), "bob", new Note("first"), null));
+        log.evaluate(EntityRequest.Call.of(type.type(), "ada", new Run(), null));
+        log.host.runIn(
+                new HandlerContext() {
+                    @Override
+                    public String growthRefusal(VShardId vshard) {
+                        return "the disk is full";
+                    }
+                });
+
+        assertThat(log.outbox.deliverOne()).isTrue();
+
+        assertThat(log.outbox.failing().getFirst().error()).isEqualTo("the disk is full");
+        assertThat(log.machine.inspect("box", "bob", log.micros()).get(LOG, 2L)).isEmpty();
     }
 
     @Test

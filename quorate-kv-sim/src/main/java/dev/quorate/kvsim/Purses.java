@@ -282,6 +282,9 @@ final class Purses {
                                     program()
                                             .random
                                             .nextLong(isSlow ? 2_000_000_000L : 20_000_000L));
+                            if (Thread.currentThread().isInterrupted()) {
+                                return null; // as handlers do that catch the interrupt
+                            }
                             misbehave("tasks");
                             if (payout.isRefused()) {
                                 throw new Refusal("declined");

@@ -365,8 +365,9 @@ public final class Quorate implements Cluster, AutoCloseable {
         this.procedures = procedures.byName();
     }
 
-    /// Runs the tasks that entities start with these handlers, in place of earlier ones. Call it on
-    /// every node right after the start: until then, a write that starts a task is retried.
+    /// Runs the tasks that entities start with these handlers, beside earlier ones for other
+    /// classes. Call it on every node right after the start: until then, a write that starts a task
+    /// is retried.
     ///
     /// @throws IllegalStateException if this node hosts no entities
     public void register(Tasks tasks) {

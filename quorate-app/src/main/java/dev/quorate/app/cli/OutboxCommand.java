@@ -137,7 +137,9 @@ public final class OutboxCommand implements Callable<Integer> {
                 });
         options.print(
                 new OutboxService.ItemsDocument(failing),
-                "Items that are due now: " + failing.size() + ".\n");
+                "Items that are due now: "
+                        + failing.size()
+                        + ". Those kept aside need `--retry ID`.\n");
     }
 
     private void summarize() {

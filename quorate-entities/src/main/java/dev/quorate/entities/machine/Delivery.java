@@ -106,7 +106,7 @@ final class Delivery implements Workspace {
         long micros = access.nextMicros();
         LaneCall.Subject subject =
                 new LaneCall.Subject(OutboxLayout.targetOf(queue), handlers.whatOf(first.call()));
-        boolean hangs = detached.hangs(subject);
+
         RuntimeException failure = detached.refusal(subject);
         if (failure == null) {
             begin(queue, subject);
@@ -122,7 +122,7 @@ final class Delivery implements Workspace {
         }
         if (failure != null) {
             copy.rollBack();
-            rows.fail(queue, String.valueOf(failure.getMessage()), hangs, micros);
+            rows.fail(queue, String.valueOf(failure.getMessage()), /* parks= */ false, micros);
         }
         return failure == null;
     }
@@ -139,6 +139,11 @@ final class Delivery implements Workspace {
             detached.remove(ended);
         }
         call = null;
+    }
+
+    /// Whether a handler runs. Any thread.
+    synchronized boolean isRunning() {
+        return call != null;
     }
 
     /// Interrupts a handler that still runs after the transaction has failed. Any thread.

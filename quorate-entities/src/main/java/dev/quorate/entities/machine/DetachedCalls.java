@@ -62,12 +62,6 @@ final class DetachedCalls {
                         .formatted(subject.what(), calls));
     }
 
-    /// Whether a call for the same key and class of messages has exceeded its time, and still runs.
-    boolean hangs(LaneCall.Subject subject) {
-        return running.stream()
-                .anyMatch(call -> call.isAbandoned() && call.subject.equals(subject));
-    }
-
     /// Whether a call for the same key and class of messages runs.
     boolean has(LaneCall.Subject subject) {
         return !running.isEmpty()

@@ -116,7 +116,9 @@ public final class HostedEntities implements EntityHost, QueryProvider {
                                 type, size.count(), node.timers().latest(type)));
             }
         });
-        return new HandlerReport(node.detached().hung(), timers, outboxReport(sizes));
+        List<String> hung = new ArrayList<>(node.detached().hung());
+        Optional.ofNullable(outbox).ifPresent(running -> hung.addAll(running.hungTasks()));
+        return new HandlerReport(hung, timers, outboxReport(sizes));
     }
 
     private OutboxReport outboxReport(SortedMap<String, EntitySize> sizes) {

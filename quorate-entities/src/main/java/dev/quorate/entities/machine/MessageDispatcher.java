@@ -18,12 +18,10 @@ import dev.quorate.types.SlotSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -44,6 +42,7 @@ final class MessageDispatcher {
     /// The longest rest of a sender's slot; also the time that a discarded run gets to end.
     private static final long REST_NANOS_MAX = 100_000_000;
 
+    private static final String LATE = "its handler has not returned in time";
     private static final long BUSY = Long.MAX_VALUE;
 
     private final OutboxPort port;
@@ -57,9 +56,11 @@ final class MessageDispatcher {
     private final Map<GroupId, String> suspects = new HashMap<>();
 
     /// The queues whose handlers have exceeded the short deadline.
-    private final Set<EntityName> slow = new HashSet<>();
+    private final Map<EntityName, Late> slow = new HashMap<>();
 
     private boolean isWakeUpPlanned;
+
+    private record Late(Delivery run, long sinceNanos) {}
 
     private record GroupPair(GroupId source, GroupId target) {}
 
@@ -113,6 +114,7 @@ final class MessageDispatcher {
     private void plan(Route route, List<Runnable> actions) {
         String down = suspects.get(route.groups.target());
         if (down == null) {
+            parkHung(route, actions);
             List<Ticket> tickets = take(route);
             if (!tickets.isEmpty()) {
                 route.isBusy = true;
@@ -121,7 +123,7 @@ final class MessageDispatcher {
                         new Batch(
                                 route,
                                 tickets,
-                                slow.remove(tickets.getFirst().name()),
+                                slow.remove(tickets.getFirst().name()) != null,
                                 scheduler.nanos());
                 actions.add(() -> submit(batch));
             }
@@ -135,7 +137,29 @@ final class MessageDispatcher {
         }
     }
 
-    /// The oldest tickets whose slots do not rest. A slow queue goes alone.
+    private void parkHung(Route route, List<Runnable> actions) {
+        if (!slow.isEmpty()) {
+            for (List<Ticket> own : route.bySlot.values()) {
+                own.removeIf(one -> {
+                    Late late = slow.get(one.name());
+                    boolean hangs =
+                            late != null
+                                    && late.run().isRunning()
+                                    && scheduler.nanos() - late.sinceNanos()
+                                            > SLOW_DEADLINE.toNanos()
+                                    && !one.isObsolete();
+                    if (hangs) {
+                        slow.remove(one.name());
+                        actions.add(() -> park(one));
+                    }
+                    return hangs;
+                });
+            }
+        }
+    }
+
+    /// The oldest tickets whose slots do not rest. A slow queue goes alone, once its last handler
+    /// has ended.
     private List<Ticket> take(Route route) {
         List<Ticket> batch = new ArrayList<>();
         long nowNanos = scheduler.nanos();
@@ -149,13 +173,13 @@ final class MessageDispatcher {
             }
             for (var own = slot.getValue().iterator(); hasRoom && own.hasNext(); ) {
                 Ticket next = own.next();
-                boolean isSlow = slow.contains(next.name());
+                Late late = slow.get(next.name());
                 if (next.isObsolete()) {
                     own.remove();
-                } else if (!isSlow || batch.isEmpty()) {
+                } else if (late == null || (batch.isEmpty() && !late.run().isRunning())) {
                     own.remove();
                     batch.add(next);
-                    hasRoom = !isSlow && batch.size() < Delivery.MESSAGES_MAX;
+                    hasRoom = late == null && batch.size() < Delivery.MESSAGES_MAX;
                 }
             }
             if (slot.getValue().isEmpty()) {
@@ -239,23 +263,26 @@ final class MessageDispatcher {
     }
 
     private void failed(Batch batch, List<Delivery> runs, Throwable failure) {
-        Set<EntityName> hung = new HashSet<>();
-        runs.forEach(run -> Optional.ofNullable(run.abandon()).ifPresent(hung::add));
+        Map<EntityName, Late> hung = new HashMap<>();
+        for (Delivery run : runs) {
+            Optional.ofNullable(run.abandon())
+                    .ifPresent(queue -> hung.put(queue, new Late(run, batch.startedNanos())));
+        }
         boolean probes;
         synchronized (this) {
-            slow.addAll(batch.isSlow() ? Set.of() : hung);
+            slow.putAll(batch.isSlow() ? Map.of() : hung);
             probes =
                     hung.isEmpty()
                             && suspects.putIfAbsent(batch.route().groups.target(), "") == null;
         }
-        String late = "its handler has not returned in time";
+
         for (Ticket one : batch.tickets()) {
-            if (!hung.contains(one.name())) {
+            if (!hung.containsKey(one.name())) {
                 fail(one, "the transaction that delivers it has failed: " + failure.getMessage());
             } else if (batch.isSlow()) {
-                var _ = port.insist(one, Action.PARK, Bytes.utf8(late));
+                park(one);
             } else {
-                fail(one, late);
+                fail(one, LATE);
             }
         }
         if (probes) {
@@ -264,6 +291,10 @@ final class MessageDispatcher {
                     OutboxLayout.targetOf(batch.tickets().getFirst().name()));
         }
         ended(batch, batch.tickets().size());
+    }
+
+    private void park(Ticket ticket) {
+        var _ = port.insist(ticket, Action.PARK, Bytes.utf8(LATE));
     }
 
     private void fail(Ticket ticket, String cause) {
@@ -318,7 +349,7 @@ final class MessageDispatcher {
         for (Route route : routes.values()) {
             if (port.leads(route.groups.source())) {
                 route.bySlot.values().stream()
-                        .map(List::getFirst)
+                        .flatMap(own -> own.stream().limit(1))
                         .filter(one -> !one.isObsolete())
                         .forEach(one -> visitor.accept(one, "older messages are being delivered"));
             }

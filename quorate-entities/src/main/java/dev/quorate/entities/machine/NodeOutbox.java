@@ -122,6 +122,10 @@ final class NodeOutbox implements OutboxHost {
                                 why.isEmpty() ? "" : ": " + why));
     }
 
+    List<String> hungTasks() {
+        return tasks.hung();
+    }
+
     /// The items that some sizes count.
     static List<OutboxReport.Backlog> backlogIn(SortedMap<String, EntitySize> sizes) {
         List<OutboxReport.Backlog> backlog = new ArrayList<>();

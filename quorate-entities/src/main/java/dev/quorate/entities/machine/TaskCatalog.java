@@ -7,6 +7,7 @@ import dev.quorate.entity.EntityType;
 import dev.quorate.entity.StoredType;
 import dev.quorate.entity.Tasks;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,17 @@ final class TaskCatalog {
 
     private record Format(EntityFormats formats, Class<?> type) {}
 
-    void register(Tasks next) {
-        tasks = next;
+    /// Adds handlers, in place of those for the same classes.
+    synchronized void register(Tasks further) {
+        Tasks all = further;
+        for (Tasks.Definition old :
+                Objects.requireNonNullElse(tasks, Tasks.of()).byName().values()) {
+            Tasks.Definition named = further.byName().get(old.name());
+            if (named == null || !named.type().equals(old.type())) {
+                all = all.on(old.type(), old.concurrency(), old.timeout(), old.handler());
+            }
+        }
+        tasks = all;
     }
 
     boolean isRegistered() {
@@ -60,7 +70,9 @@ final class TaskCatalog {
             throw new EntityException(
                     EntityException.Kind.UNKNOWN_MESSAGE,
                     "this node has no handler for the task %s, only for %s: add it with Tasks.on"
-                            .formatted(own.getName(), known.byName().keySet()));
+                            .formatted(own.getName(), known.byName().keySet()),
+                    // another leader may have it, so no idempotency key keeps this failure
+                    new UnknownCommand("the task " + own.getSimpleName() + " is not registered"));
         }
         tasks = known.on(own, (_, _) -> null);
         return own;

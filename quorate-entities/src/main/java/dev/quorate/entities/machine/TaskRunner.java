@@ -1,8 +1,6 @@
 package dev.quorate.entities.machine;
 
-import dev.quorate.api.UnknownCommand;
 import dev.quorate.boundary.UserCode;
-import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.Task;
 import dev.quorate.entity.Tasks;
@@ -23,11 +21,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the tasks of the groups that this node leads, and sends their results (rules M7 and M13).
@@ -35,9 +36,15 @@ import org.jspecify.annotations.Nullable;
 final class TaskRunner {
     private static final Duration CONFIRMATION = Duration.ofSeconds(2);
 
+    /// Attempts that ignore their interrupt keep a thread: so many of one task, and of one class.
+    private static final int HUNG_OF_TASK_MAX = 2;
+
+    private static final int HUNG_OF_CLASS_MAX = 256;
+    private static final int LISTED_MAX = 8;
+
     private final OutboxPort port;
     private final Map<String, TaskClass> classes = new TreeMap<>();
-    private final Set<Attempt> attempts = new LinkedHashSet<>();
+
     private Pause pause = Pause.UNKNOWN;
     private int unstoredResults;
     private boolean isDraining;
@@ -52,7 +59,10 @@ final class TaskRunner {
 
     private static final class TaskClass {
         final SequencedMap<GroupId, ArrayDeque<Ticket>> waiting = new LinkedHashMap<>();
-        int running;
+        final Set<Attempt> running = new LinkedHashSet<>();
+
+        /// Attempts whose time is over. They do not count in the concurrency.
+        final Set<Attempt> hung = new LinkedHashSet<>();
     }
 
     private final class Attempt implements Task {
@@ -62,6 +72,7 @@ final class TaskRunner {
         final long deadlineNanos;
         private @Nullable Thread thread;
         private boolean isInterrupted;
+        private boolean hasEnded;
 
         Attempt(Ticket ticket, Tasks.Definition definition) {
             this.ticket = ticket;
@@ -90,23 +101,32 @@ final class TaskRunner {
             return entry.failure() == null ? 1 : entry.failure().attempts() + 1;
         }
 
-        synchronized void runOn(@Nullable Thread next) {
-            thread = next;
+        /// @return false if its time is over already
+        synchronized boolean begin() {
+            thread = Thread.currentThread();
+            return !isInterrupted;
+        }
+
+        /// @return whether its outcome counts. After an interrupt, handlers often return or refuse
+        ///   without having done their work
+        synchronized boolean end() {
+            hasEnded = true;
             var _ = Thread.interrupted();
+            return !isInterrupted;
         }
 
-        /// @return false if it was interrupted before
+        /// @return false if it has ended, or was interrupted before
         synchronized boolean interrupt() {
-            boolean isFirst = !isInterrupted;
-            isInterrupted = true;
-            if (isFirst && thread != null) {
-                thread.interrupt();
+            if (hasEnded || isInterrupted) {
+                return false;
             }
-            return isFirst;
+            isInterrupted = true;
+            Optional.ofNullable(thread).ifPresent(Thread::interrupt);
+            return true;
         }
 
-        synchronized boolean isInterrupted() {
-            return isInterrupted;
+        String place() {
+            return "the task " + definition.name();
         }
     }
 
@@ -128,7 +148,15 @@ final class TaskRunner {
         if (needsConfirmation()) {
             port.node.scheduler().spawn(this::confirm);
         }
-        for (Attempt next : takeStartable()) {
+        List<Ticket> refused = new ArrayList<>(0);
+        List<Attempt> started = takeStartable(refused);
+        refused.forEach(one -> {
+            var _ =
+                    port.fail(
+                            one,
+                            "its earlier attempts ignore their interrupts, and have not returned");
+        });
+        for (Attempt next : started) {
             port.node.scheduler().spawn(() -> port.runAlone(() -> run(next)));
         }
     }
@@ -161,12 +189,17 @@ final class TaskRunner {
         } else if (definition == null) {
             return "this node has registered no handler for it";
         }
-        return tasks.running < definition.concurrency()
+        if (tasks.hung.size() >= HUNG_OF_CLASS_MAX) {
+            return HUNG_OF_CLASS_MAX
+                    + " attempts of its class have not returned after their timeout";
+        }
+        return tasks.running.size() < definition.concurrency()
                 ? ""
                 : "as many of its class run as their concurrency allows";
     }
 
-    private synchronized List<Attempt> takeStartable() {
+    /// @param refused receives the tasks that must not take a further thread
+    private synchronized List<Attempt> takeStartable(List<Ticket> refused) {
         List<Attempt> started = new ArrayList<>(0);
         classes.forEach((name, tasks) -> {
             while (obstacle(name, tasks).isEmpty()) {
@@ -175,11 +208,16 @@ final class TaskRunner {
                 if (definition == null || next == null) {
                     break;
                 }
-                tasks.running++;
-                started.add(new Attempt(next, definition));
+                if (tasks.hung.stream().filter(one -> one.ticket.name().equals(next.name())).count()
+                        >= HUNG_OF_TASK_MAX) {
+                    refused.add(next);
+                } else {
+                    started.add(new Attempt(next, definition));
+                    tasks.running.add(started.getLast());
+                }
             }
         });
-        attempts.addAll(started);
+
         return started;
     }
 
@@ -198,71 +236,86 @@ final class TaskRunner {
     }
 
     private void run(Attempt attempt) {
-        String place = "the task " + attempt.definition.name();
-        List<Throwable> thrown = new ArrayList<>(0);
-        Bytes result = Bytes.EMPTY;
-        attempt.runOn(Thread.currentThread());
-        try {
-            result = resultOf(attempt);
-        } catch (Throwable failure) {
-            thrown.add(failure);
+        Supplier<CompletableFuture<Void>> store = () -> CompletableFuture.completedFuture(null);
+        Supplier<CompletableFuture<Void>> outcome = attempt.begin() ? outcomeOf(attempt) : store;
+        if (attempt.end()) {
+            store = outcome;
         }
-        attempt.runOn(null);
         synchronized (this) {
-            attempts.remove(attempt);
-            Objects.requireNonNull(classes.get(attempt.definition.name())).running--;
+            TaskClass tasks = Objects.requireNonNull(classes.get(attempt.definition.name()));
+            tasks.running.remove(attempt);
+            tasks.hung.remove(attempt);
             unstoredResults++;
         }
-        var _ =
-                (thrown.isEmpty()
-                                ? finish(attempt.ticket, result)
-                                : fail(attempt, place, thrown.getFirst()))
-                        .thenRun(this::stored);
+        var _ = store.get().thenRun(this::stored);
         start();
     }
 
-    /// The encoded message; empty for none.
-    private Bytes resultOf(Attempt attempt) throws Exception {
-        Object input = port.handlers.decode(attempt.ticket.name().owner(), attempt.entry);
-        Write<?> result = attempt.definition.handler().run(attempt, input);
-        return result == null
-                ? Bytes.EMPTY
-                : EntityRequest.Call.of(
-                                port.handlers.type(attempt.type()), attempt.key(), result, null)
-                        .encode();
+    /// Runs the handler, and returns what stores its outcome.
+    private Supplier<CompletableFuture<Void>> outcomeOf(Attempt attempt) {
+        try {
+            Object input = port.handlers.decode(attempt.ticket.name().owner(), attempt.entry);
+            Write<?> result = attempt.definition.handler().run(attempt, input);
+            return () ->
+                    result == null
+                            ? port.insist(attempt.ticket, Action.FINISH, Bytes.EMPTY)
+                            : encoded(
+                                    attempt,
+                                    sender ->
+                                            EntityRequest.Call.of(
+                                                            sender, attempt.key(), result, null)
+                                                    .encode(),
+                                    call -> finish(attempt.ticket, call));
+        } catch (Refusal refusal) {
+            return () ->
+                    encoded(
+                            attempt,
+                            sender ->
+                                    EntityResult.Refused.of(
+                                                    sender.name(), sender.formats(), refusal)
+                                            .encode(),
+                            refused -> refuse(attempt.ticket, refused));
+        } catch (Throwable thrown) {
+            return () -> {
+                port.node.code().failed(attempt.place(), thrown);
+                return port.fail(
+                        attempt.ticket, attempt.place() + " threw " + UserCode.describe(thrown));
+            };
+        }
+    }
+
+    /// Stores an outcome. If it cannot be encoded, a retry would only repeat the task's work.
+    private CompletableFuture<Void> encoded(
+            Attempt attempt,
+            Function<EntityType, Bytes> encoder,
+            Function<Bytes, CompletableFuture<Void>> store) {
+        Bytes outcome;
+        try {
+            outcome = encoder.apply(port.handlers.type(attempt.type()));
+        } catch (RuntimeException | VirtualMachineError | LinkageError unstorable) {
+            String cause =
+                    "%s has run, but its result cannot be stored: %s"
+                            .formatted(attempt.place(), unstorable.getMessage());
+            return port.insist(attempt.ticket, Action.PARK, Bytes.utf8(Handlers.shortened(cause)));
+        }
+        return store.apply(outcome);
     }
 
     /// A result that cannot be applied now is stored, so that the task does not run again.
     private CompletableFuture<Void> finish(Ticket ticket, Bytes result) {
-        return result.isEmpty()
-                ? port.insist(ticket, Action.FINISH, result)
-                : port.attempt(ticket, Action.FINISH, result)
-                        .thenCompose(failure ->
-                                failure.isEmpty()
-                                        ? CompletableFuture.completedFuture(null)
-                                        : port.insist(ticket, Action.STORE, result));
+        return port.attempt(ticket, Action.FINISH, result)
+                .thenCompose(failure ->
+                        failure.isEmpty()
+                                ? CompletableFuture.completedFuture(null)
+                                : port.insist(ticket, Action.STORE, result));
     }
 
-    private CompletableFuture<Void> fail(Attempt attempt, String place, Throwable thrown) {
-        if (thrown instanceof Refusal refusal) {
-            try {
-                EntityType sender = port.handlers.type(attempt.type());
-                Bytes refused =
-                        EntityResult.Refused.of(sender.name(), sender.formats(), refusal).encode();
-                return port.attempt(attempt.ticket, Action.REFUSE, refused)
-                        .thenCompose(failure ->
-                                failure.isEmpty()
-                                        ? CompletableFuture.completedFuture(null)
-                                        : port.fail(attempt.ticket, failure));
-            } catch (EntityException | UnknownCommand unstorable) {
-                return fail(attempt, place, unstorable);
-            }
-        }
-        if (attempt.isInterrupted()) {
-            return CompletableFuture.completedFuture(null); // its timeout is the failure
-        }
-        port.node.code().failed(place, thrown);
-        return port.fail(attempt.ticket, place + " threw " + UserCode.describe(thrown));
+    private CompletableFuture<Void> refuse(Ticket ticket, Bytes refusal) {
+        return port.attempt(ticket, Action.REFUSE, refusal)
+                .thenCompose(failure ->
+                        failure.isEmpty()
+                                ? CompletableFuture.completedFuture(null)
+                                : port.fail(ticket, failure));
     }
 
     private synchronized void stored() {
@@ -276,6 +329,7 @@ final class TaskRunner {
         long nowNanos = port.node.scheduler().nanos();
         for (Attempt one : running()) {
             if (nowNanos - one.deadlineNanos >= 0 && one.interrupt()) {
+                timedOut(one);
                 var _ =
                         port.fail(
                                 one.ticket,
@@ -290,13 +344,39 @@ final class TaskRunner {
                 tasks.waiting.values().forEach(own -> own.removeIf(Ticket::isObsolete));
                 tasks.waiting.values().removeIf(ArrayDeque::isEmpty);
             }
-            classes.values().removeIf(tasks -> tasks.running == 0 && tasks.waiting.isEmpty());
+            classes.values()
+                    .removeIf(tasks ->
+                            tasks.running.isEmpty()
+                                    && tasks.hung.isEmpty()
+                                    && tasks.waiting.isEmpty());
             return !classes.isEmpty();
         }
     }
 
+    private synchronized void timedOut(Attempt attempt) {
+        TaskClass tasks = classes.get(attempt.definition.name());
+        if (tasks != null && tasks.running.remove(attempt)) {
+            tasks.hung.add(attempt);
+        }
+    }
+
     private synchronized List<Attempt> running() {
-        return List.copyOf(attempts);
+        return classes.values().stream().flatMap(tasks -> tasks.running.stream()).toList();
+    }
+
+    /// Some of the attempts that have not returned after their timeout.
+    synchronized List<String> hung() {
+        return classes.values().stream()
+                .flatMap(tasks -> tasks.hung.stream())
+                .map(one ->
+                        "%s of entity %s, %s"
+                                .formatted(
+                                        one.place(),
+                                        one.type(),
+                                        Handlers.keyOf(one.ticket.name().owner())))
+                .distinct()
+                .limit(LISTED_MAX)
+                .toList();
     }
 
     /// Passes the first waiting ticket of each class and group, and why it waits.
@@ -314,7 +394,7 @@ final class TaskRunner {
     /// @return whether all have ended, and their results are stored
     synchronized boolean drain() {
         isDraining = true;
-        return attempts.isEmpty() && unstoredResults == 0;
+        return running().isEmpty() && unstoredResults == 0;
     }
 
     void interruptAll() {

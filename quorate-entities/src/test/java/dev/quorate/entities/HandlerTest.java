@@ -10,6 +10,7 @@ import dev.quorate.entity.EntityException.Kind;
 import dev.quorate.entity.EntityHandle;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.Sorted;
+import dev.quorate.kv.keyspace.CollectionStamps;
 import dev.quorate.message.Read;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
@@ -314,11 +315,10 @@ class HandlerTest {
                                             return true;
                                         }));
 
-        lists.ask("{slot}a", new Refill(EntityLimits.NEW_COLLECTIONS));
+        lists.ask("{slot}a", new Refill(CollectionStamps.PER_SLOT + 1));
         lists.ask("{slot}b", new Refill(1));
-        lists.advance(Duration.ofSeconds(1));
 
-        assertThat(lists.<List<Integer>>inspect("{slot}b", list -> list.range(all).values()))
-                .containsExactly(0);
+        assertThat(lists.<List<Integer>>inspect("{slot}a", list -> list.range(all).values()))
+                .containsExactly(CollectionStamps.PER_SLOT);
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.entities;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.StateMachine;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityHandle;
@@ -14,6 +15,9 @@ import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.call.HandlerContext;
+import dev.quorate.shard.ShardRow;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.Collections;
@@ -119,12 +123,43 @@ class OutboxTest {
         assertThat(logOf("bob")).containsExactly("first", "throw", "last");
     }
 
-    @Test
-    void aMessageThatFindsNoRoomChangesNothing() {
+    /// Bob has a note, and Ada has sent him another one.
+    private TestedLog logWithAMessage() {
         TestedLog log = new TestedLog(Entities.of(type).inMemory(), 1);
         script = box -> box.send("box", "bob", new Note("second"));
         log.evaluate(EntityRequest.Call.of(type.type(), "bob", new Note("first"), null));
         log.evaluate(EntityRequest.Call.of(type.type(), "ada", new Run(), null));
+        return log;
+    }
+
+    @Test
+    void oneTransactionAppliesAndRemovesAMessage() {
+        TestedLog log = logWithAMessage();
+
+        assertThat(log.outbox.deliverOne()).isTrue();
+
+        assertThat(log.outbox.messages()).isEmpty();
+        assertThat(log.machine.inspect("box", "bob", log.micros()).get()).isEqualTo(2L);
+    }
+
+    @Test
+    void nothingIsDueInAVShardThatIsStillArriving() {
+        TestedLog log = logWithAMessage();
+        assertThat(log.machine.tickAtMicros()).isLessThanOrEqualTo(log.micros());
+        VShardId vshard = KeySlot.vshardOf(Bytes.utf8("ada").toByteArray());
+        Bytes row = new ShardRow(vshard, ShardRow.State.RECEIVING, 1, 1, 0, 0, 0).name();
+
+        log.machine.apply(
+                List.of(
+                        new StateMachine.Command(
+                                4, log.nextMicros(), Bytes.EMPTY, row, List.of())));
+
+        assertThat(log.machine.tickAtMicros()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aMessageThatFindsNoRoomChangesNothing() {
+        TestedLog log = logWithAMessage();
         log.host.runIn(
                 new HandlerContext() {
                     @Override

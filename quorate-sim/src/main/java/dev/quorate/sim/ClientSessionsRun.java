@@ -218,9 +218,7 @@ final class ClientSessionsRun implements RegisterApplication {
     private void reuseRoom(RemoteCaller user) {
         String padding = "h".repeat(RegistryKey.TEXT_LENGTH_MAX - 3);
         long firstMicros = simulation.newestView().stampMicros();
-        result(
-                retried(() ->
-                        servers.of(nodes.getFirst()).hold(user, "live", "live", DEFAULT_LIFETIME)));
+
         for (int number = 0; number < 300; number++) {
             String name = "timed " + number;
             String holder = padding + number;
@@ -237,9 +235,7 @@ final class ClientSessionsRun implements RegisterApplication {
                 new ClientChange.Hold(
                         "greedy", "timed 0", padding + 0, 0, 60_000_000, firstMicros));
         simulation.run(Duration.ofSeconds(1));
-        if (check.table().hold("live", "live") == null) {
-            throw cluster.unsafe("a lock that is held has given way to a new one");
-        }
+
         if (check.table().hold("timed 0", padding + 0) != null) {
             throw cluster.unsafe("a lock that has ended has a record: it was kept, or taken again");
         }

@@ -325,6 +325,20 @@ class ClientRulesTest {
     }
 
     @Test
+    void timedLocksThatAreHeldDoNotMakeRoom() {
+        raiseToVersion6();
+        String holder = "h".repeat(250);
+        ClaimRefusal refusal = null;
+        for (int i = 0; i < 6_000 && refusal == null; i++) {
+            nowMicros += 1_000;
+            refusal = apply(new Hold("shop", "n" + i, holder, 0, 3_600 * SECOND, nowMicros));
+        }
+
+        assertThat(refusal).isEqualTo(ClaimRefusal.LIMIT);
+        assertThat(table().hold("n0", holder)).isNotNull();
+    }
+
+    @Test
     void anAbandonedRequestDoesNotTakeItsLockLater() {
         raiseToVersion6();
 

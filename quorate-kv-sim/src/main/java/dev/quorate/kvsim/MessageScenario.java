@@ -32,6 +32,7 @@ public enum MessageScenario implements CountingScenario {
     MESSAGES_RESTORE;
 
     private static final List<String> KEYS = CrossSlotMix.TAGS;
+    private static final List<Purses.Fate> FATES = List.of(Purses.Fate.values());
 
     @Override
     public String label() {
@@ -87,7 +88,7 @@ public enum MessageScenario implements CountingScenario {
                         new Purses.Pay(
                                 anyKey.get(),
                                 1 + random.nextInt(1_000_000),
-                                Purses.Fate.values()[random.nextInt(Purses.Fate.values().length)]);
+                                FATES.get(random.nextInt(FATES.size())));
         String key = anyKey.get();
         Purses.Withdraw withdraw =
                 new Purses.Withdraw(1 + random.nextInt(1_000_000), random.nextInt(5) == 0);

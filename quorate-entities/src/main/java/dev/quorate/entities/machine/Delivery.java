@@ -56,7 +56,7 @@ final class Delivery implements Workspace {
                         OutboxLayout.messageOf(queue, OutboxLayout.Queue.in(ticket.head()).first()),
                         target,
                         OutboxLayout.usageOf(target),
-                        OutboxLayout.queueOf(target, queue.owner()))
+                        OutboxLayout.queueOf(/* owner= */ target, /* target= */ queue.owner()))
                 .map(FetchedRows::fetching);
     }
 

@@ -85,7 +85,7 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
 
     /// Gives what is listed for a head.
     interface Listing {
-        /// @param heads reads further ones
+        /// The encoded value; `heads` reads further ones.
         Bytes of(EntityName name, EntityHead head, Function<EntityName, EntityHead> heads);
     }
 

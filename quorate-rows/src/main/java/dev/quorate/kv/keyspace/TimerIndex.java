@@ -48,19 +48,19 @@ final class TimerIndex {
         }
     }
 
-    private ByteBuffer begin(int slot, int further) {
-        ByteBuffer row = ByteBuffer.allocate(prefix.length() + Short.BYTES + further);
-        prefix.writeTo(row);
-        return row.putShort((short) slot);
-    }
-
     private Bytes startOf(int slot) {
-        return Bytes.wrap(begin(slot, 0).array());
+        ByteBuffer row = ByteBuffer.allocate(prefix.length() + Short.BYTES);
+        prefix.writeTo(row);
+        row.putShort((short) slot);
+        return Bytes.wrap(row.array());
     }
 
     Bytes rowOf(Timer timer) {
-        ByteBuffer row = begin(timer.slot(), Long.BYTES + timer.name().length());
-        timer.name().writeTo(row.putLong(timer.micros()));
+        ByteBuffer row =
+                ByteBuffer.allocate(
+                        prefix.length() + Short.BYTES + Long.BYTES + timer.name().length());
+        prefix.writeTo(row);
+        timer.name().writeTo(row.putShort((short) timer.slot()).putLong(timer.micros()));
         return Bytes.wrap(row.array());
     }
 

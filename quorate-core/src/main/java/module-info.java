@@ -65,6 +65,7 @@ module dev.quorate.core {
             dev.quorate.sim,
             dev.quorate.transport;
     exports dev.quorate.session to
+            dev.quorate.entities,
             dev.quorate.kv,
             dev.quorate.node,
             dev.quorate.sim;

@@ -77,8 +77,11 @@ class QuorateBuilderTest {
                 .until(() ->
                         !first.waitingFor().contains(names.get(2))
                                 && first.waitingFor().contains(names.get(1)));
-        assertThatThrownBy(() -> first.await(Duration.ZERO))
-                .hasMessageContaining("waiting for " + names.get(1));
+        // each round asks the third node again
+        await().atMost(LIMIT)
+                .untilAsserted(() ->
+                        assertThatThrownBy(() -> first.await(Duration.ZERO))
+                                .hasMessageContaining("waiting for " + names.get(1)));
 
         PendingNode second = begin(node(1, 3));
 

@@ -60,7 +60,7 @@ final class MessageDispatcher {
 
     private boolean isWakeUpPlanned;
 
-    private record Late(Delivery run, long sinceNanos) {}
+    private record Late(MessageDelivery run, long sinceNanos) {}
 
     private record GroupPair(GroupId source, GroupId target) {}
 
@@ -179,7 +179,7 @@ final class MessageDispatcher {
                 } else if (late == null || (batch.isEmpty() && !late.run().isRunning())) {
                     own.remove();
                     batch.add(next);
-                    hasRoom = late == null && batch.size() < Delivery.MESSAGES_MAX;
+                    hasRoom = late == null && batch.size() < MessageDelivery.MESSAGES_MAX;
                 }
             }
             if (slot.getValue().isEmpty()) {
@@ -205,19 +205,21 @@ final class MessageDispatcher {
 
     private void submit(Batch batch) {
         List<SlotBytes> reads =
-                batch.tickets().stream().flatMap(Delivery::firstReads).distinct().toList();
-        List<Delivery> runs = new CopyOnWriteArrayList<>();
+                batch.tickets().stream().flatMap(MessageDelivery::firstReads).distinct().toList();
+        List<MessageDelivery> runs = new CopyOnWriteArrayList<>();
         var _ =
                 port.node
                         .runner()
                         .run(
-                                new TransactionJob<Delivery, Integer>(
+                                new TransactionJob<MessageDelivery, Integer>(
                                         TransactionJob.Mode.ALONE,
                                         batch.tickets().getFirst().name().slot(),
                                         SlotSet.of(
                                                 reads.stream().mapToInt(SlotBytes::slot).toArray()),
                                         reads,
-                                        access -> new Delivery(port.handlers, port.shared, access),
+                                        access ->
+                                                new MessageDelivery(
+                                                        port.handlers, port.shared, access),
                                         run -> {
                                             runs.add(run);
                                             return body(run, batch.tickets());
@@ -235,7 +237,7 @@ final class MessageDispatcher {
                                         }));
     }
 
-    private int body(Delivery run, List<Ticket> tickets) {
+    private int body(MessageDelivery run, List<Ticket> tickets) {
         long untilNanos = scheduler.nanos() + BODY_NANOS;
         try {
             return scheduler.join(
@@ -262,9 +264,9 @@ final class MessageDispatcher {
         start();
     }
 
-    private void failed(Batch batch, List<Delivery> runs, Throwable failure) {
+    private void failed(Batch batch, List<MessageDelivery> runs, Throwable failure) {
         Map<EntityName, Late> hung = new HashMap<>();
-        for (Delivery run : runs) {
+        for (MessageDelivery run : runs) {
             Optional.ofNullable(run.abandon())
                     .ifPresent(queue -> hung.put(queue, new Late(run, batch.startedNanos())));
         }

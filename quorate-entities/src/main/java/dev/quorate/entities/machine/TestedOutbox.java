@@ -135,7 +135,7 @@ public final class TestedOutbox {
                         .findFirst()
                         .orElse(null);
         if (next != null) {
-            Delivery run = new Delivery(handlers, node, new Access());
+            MessageDelivery run = new MessageDelivery(handlers, node, new Access());
             var _ = run.run(List.of(next), () -> true);
             run.writes().forEach(this::commit);
         }

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,18 +59,21 @@ class FeedCursorTest {
                                 header,
                                 List.of(),
                                 List.of(new RowChange(15, Bytes.utf8("row"), null))));
-        LongFunction<FeedCursor> in =
-                history ->
+        BiFunction<Long, Long, FeedCursor> in =
+                (micros, history) ->
                         new FeedCursor(
                                 catalog,
                                 NO_KEYS,
-                                new FeedPosition(10, "", 0, 0, 0, history),
+                                new FeedPosition(micros, "", 0, 0, 0, history),
                                 true,
                                 1);
 
-        assertThat(in.apply(header.history()).next(20)).isNotNull();
-        assertThatThrownBy(() -> in.apply(header.history() + 2).next(20))
+        assertThat(in.apply(12L, header.history()).next(20)).isNotNull();
+        assertThatThrownBy(() -> in.apply(12L, header.history() + 2).next(20))
                 .isInstanceOf(ChangesGoneException.class)
                 .hasMessageContaining("another history");
+        assertThatThrownBy(() -> in.apply(10L, header.history()).next(20))
+                .as("the segment that the reader has got last cannot be checked")
+                .isInstanceOf(ChangesGoneException.class);
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One run of the transaction that delivers the messages of some queues. The copy is consistent
 /// after each message, so a failure undoes only that one.
-final class Delivery implements Workspace {
+final class MessageDelivery implements Workspace {
     /// The messages of one transaction, and what their handlers may read and write before the last.
     static final int MESSAGES_MAX = 256;
 
@@ -36,7 +36,7 @@ final class Delivery implements Workspace {
     private @Nullable LaneCall call;
     private @Nullable EntityName queueOfCall;
 
-    Delivery(Handlers handlers, NodeHandlers node, SlotAccess access) {
+    MessageDelivery(Handlers handlers, NodeHandlers node, SlotAccess access) {
         this.handlers = handlers;
         this.access = access;
         detached = node.detached();

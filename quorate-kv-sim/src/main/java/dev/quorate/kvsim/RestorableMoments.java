@@ -1,5 +1,7 @@
 package dev.quorate.kvsim;
 
+import java.util.TreeSet;
+
 import dev.quorate.backup.RowChange;
 import dev.quorate.kv.changes.RowDecoder;
 import dev.quorate.metadata.ArchiveHole;
@@ -34,6 +36,8 @@ final class RestorableMoments {
 
     /// The ids of backups that the scenario has damaged. Their rows remain readable.
     private final Set<String> damaged;
+
+    private final Set<String> deletedFolders = new TreeSet<>();
 
     /// The balances at each moment that some backup has reached.
     private final Map<Long, Map<String, Long>> seen = new TreeMap<>();
@@ -76,7 +80,16 @@ final class RestorableMoments {
     }
 
     private List<BackupCatalog.Entry> bases() {
-        return read(BackupCatalog::all).stream().filter(one -> one.position().isPresent()).toList();
+        return read(BackupCatalog::all).stream()
+                .filter(one -> one.position().isPresent() && !isRemnant(one))
+                .toList();
+    }
+
+    /// A late copy of a request has written the description of a deleted backup again. The cluster
+    /// must not report it as restorable.
+    private boolean isRemnant(BackupCatalog.Entry backup) {
+        return deletedFolders.stream().anyMatch(backup.backup().toString()::endsWith)
+                && read(_ -> backup.backup().files().list()).size() == 1;
     }
 
     /// The replays of the backups that the archive confirms, the latest first.
@@ -107,6 +120,7 @@ final class RestorableMoments {
 
     /// Once there is a backup, no deletion may remove the last intact one.
     void requireBackup(String deleted) {
+        deletedFolders.add(deleted.substring(0, deleted.indexOf('/') + 1));
         for (BackupCatalog.Entry one : read(BackupCatalog::all)) {
             try {
                 var _ = one.backup().verified();

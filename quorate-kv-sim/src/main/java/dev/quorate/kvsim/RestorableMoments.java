@@ -1,7 +1,5 @@
 package dev.quorate.kvsim;
 
-import java.util.TreeSet;
-
 import dev.quorate.backup.RowChange;
 import dev.quorate.kv.changes.RowDecoder;
 import dev.quorate.metadata.ArchiveHole;
@@ -24,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

@@ -262,9 +262,11 @@ public record QuorateConfig(
     /// @throws ConfigRefused if a setting is unknown or its value is not allowed
     public static QuorateConfig load(
             Path directory, Map<String, String> environment, Map<String, String> overrides) {
+
         Settings settings =
                 FormationSettings.completed(
-                        Settings.load(directory.resolve(FILE), environment, overrides),
+                        Settings.load(directory.resolve(FILE), environment, overrides)
+                                .onDiskOf(directory.toFile().getTotalSpace()),
                         environment);
         return new QuorateConfig(
                 directory,

@@ -121,7 +121,11 @@ public enum SettingKey {
             "100000",
             "log entries kept for a follower that does not respond; if it needs older ones, it gets"
                     + " a snapshot"),
-    JOURNAL_SEGMENT("journal.segment", SettingType.SIZE, "64MiB", "size of a journal segment"),
+    JOURNAL_SEGMENT(
+            "journal.segment",
+            SettingType.SIZE,
+            "64MiB",
+            "size of a journal segment; 16MiB on a disk below 512 MiB"),
     JOURNAL_BUDGET(
             "journal.budget",
             SettingType.SIZE,

@@ -19,6 +19,9 @@ import java.util.TreeMap;
 
 /// The effective value of every setting, with its origin. Immutable.
 public final class Settings {
+    private static final String DEFAULT = "default";
+    private static final long SMALL_DISK_BYTES = 512 << 20;
+
     private static final String VARIABLE_PREFIX = "QUORATE_";
 
     /// Read by commands, not by nodes.
@@ -44,7 +47,7 @@ public final class Settings {
             Path file, Map<String, String> environment, Map<String, String> overrides) {
         Map<SettingKey, Effective> values = new EnumMap<>(SettingKey.class);
         for (SettingKey setting : SettingKey.values()) {
-            values.put(setting, new Effective(setting, setting.defaultText(), "default"));
+            values.put(setting, new Effective(setting, setting.defaultText(), DEFAULT));
         }
         if (Files.exists(file)) {
             read(file, values);
@@ -75,6 +78,22 @@ public final class Settings {
     /// The text of a setting.
     public String text(SettingKey setting) {
         return effective(setting).value();
+    }
+
+    /// A copy with a smaller default of `journal.segment` on a small disk. Four of the usual
+    /// segments would leave no room for a reserve there.
+    ///
+    /// @param totalBytes of the node's file system; 0 if that is not known
+    Settings onDiskOf(long totalBytes) {
+        SettingKey segment = SettingKey.JOURNAL_SEGMENT;
+        if (totalBytes == 0
+                || totalBytes >= SMALL_DISK_BYTES
+                || !effective(segment).origin().equals(DEFAULT)) {
+            return this;
+        }
+        Map<SettingKey, Effective> next = new EnumMap<>(values);
+        next.put(segment, new Effective(segment, "16MiB", "small disk"));
+        return new Settings(next);
     }
 
     /// A copy with a value that follows from `cluster.founders`.

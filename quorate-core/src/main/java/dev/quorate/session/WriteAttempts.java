@@ -96,6 +96,11 @@ public final class WriteAttempts {
         if (doubt != null) {
             return new Outcome.Unknown(doubt.sentence() + "; the last attempt: " + why);
         }
+        if (!isShared && refused.code() == Outcome.Code.EXPIRED) {
+            // only this identity has expired, as after a suspend; another call has a new one
+            return new Outcome.Rejected(
+                    refused.code(), Outcome.Retry.NOW, /* leader= */ null, refused.sentence());
+        }
         if (!isShared || refused.code() == Outcome.Code.INVALID) {
             return refused;
         }

@@ -44,6 +44,23 @@ class WriteAttemptsTest {
     }
 
     @Test
+    void aWriteThatHasExpiredMayBeMadeAgain() {
+        WriteAttempts write = new WriteAttempts(0, SECOND, false);
+        write.next(0);
+
+        write.answered(
+                1,
+                new Outcome.Rejected(Outcome.Code.EXPIRED, Outcome.Retry.NEVER, null, "late"),
+                random);
+
+        assertThat(write.next(1))
+                .isEqualTo(
+                        new WriteAttempts.Finish(
+                                new Outcome.Rejected(
+                                        Outcome.Code.EXPIRED, Outcome.Retry.NOW, null, "late")));
+    }
+
+    @Test
     void aRejectionIsNotReportedWhileAnotherAttemptIsOpenOrInDoubt() {
         WriteAttempts write = new WriteAttempts(0, 2 * SECOND, false);
         write.next(0);

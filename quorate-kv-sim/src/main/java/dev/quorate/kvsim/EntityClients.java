@@ -180,6 +180,8 @@ final class EntityClients {
 
     /// Tells the histories what a recovery promises for their vShards.
     void recovered(RecoveryDecision decision) {
+        // a survivor applies its log again, also for a vShard that is rebuilt from an earlier state
+        evaluatedTimers.clear();
         histories.forEach((key, history) ->
                 history.recovered(
                         decision.vshards()

@@ -471,6 +471,11 @@ public final class Invariants {
                 () -> id + " acknowledged " + at + ", which no quorum was seen to hold");
     }
 
+    /// Whether an entry was written by a sole voter, which does not wait for its peers' clocks.
+    public boolean hadSoleVoter(GroupId id, LogPosition at) {
+        return groupOf(id).configurationAt(at.index()).voters().size() == 1;
+    }
+
     // ---- snapshots -----------------------------------------------------------------------------
 
     /// Records the hash of a state at a snapshot or after a restore. All states of a group at the

@@ -56,7 +56,7 @@ public final class GroupFacts {
     }
 
     /// The configuration in force at `index` of the committed log.
-    Configuration configurationAt(long index) {
+    public Configuration configurationAt(long index) {
         return committedConfigurations.floorEntry(index).getValue();
     }
 

@@ -294,7 +294,8 @@ public final class RequestClient implements SimNode.Clients {
                 if (!attempt.isRead()) {
                     GroupId group = attempt.group;
                     world.requireLogTime(done.stampMicros());
-                    if (done.served() == Outcome.Served.WRITTEN && world.config.replicas() > 1) {
+                    if (done.served() == Outcome.Served.WRITTEN
+                            && !invariants.hadSoleVoter(group, done.at())) {
                         world.requireDatedAfter(attempt.calledNanos, done.stampMicros());
                     }
                     logTimeMicros = Math.max(logTimeMicros, done.stampMicros());

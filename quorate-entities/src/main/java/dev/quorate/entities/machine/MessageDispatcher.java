@@ -15,6 +15,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.SlotSet;
+import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 
 /// Delivers the messages of the groups that this node leads, with one transaction at a time for
 /// each pair of groups (ADR 102). Thread-safe.
@@ -38,6 +40,9 @@ final class MessageDispatcher {
 
     /// After this time, a transaction begins no further message.
     private static final long BODY_NANOS = 100_000_000;
+
+    /// A sender's slot rests for so many times the duration of its delivery.
+    private static final int REST_FACTOR = 4;
 
     /// The longest rest of a sender's slot; also the time that a discarded run gets to end.
     private static final long REST_NANOS_MAX = 100_000_000;
@@ -256,7 +261,8 @@ final class MessageDispatcher {
     private void ended(Batch batch, int count) {
         synchronized (this) {
             long nowNanos = scheduler.nanos();
-            long restNanos = Math.min(REST_NANOS_MAX, 2 * (nowNanos - batch.startedNanos()));
+            long restNanos =
+                    Math.min(REST_NANOS_MAX, REST_FACTOR * (nowNanos - batch.startedNanos()));
             batch.tickets().forEach(one -> resting.put(one.name().slot(), nowNanos + restNanos));
             batch.tickets().subList(count, batch.tickets().size()).forEach(batch.route()::add);
             batch.route().isBusy = false;
@@ -290,7 +296,8 @@ final class MessageDispatcher {
         if (probes) {
             probe(
                     batch.route().groups.target(),
-                    OutboxLayout.targetOf(batch.tickets().getFirst().name()));
+                    OutboxLayout.targetOf(batch.tickets().getFirst().name()),
+                    1);
         }
         ended(batch, batch.tickets().size());
     }
@@ -303,18 +310,22 @@ final class MessageDispatcher {
         var _ = port.fail(ticket, cause);
     }
 
-    /// Reads from a group until it replies, so that no sender is locked in vain.
-    private void probe(GroupId group, EntityName target) {
-        Bytes query = new EntityRequest.Locate(target.type(), target.name().toUtf8()).encode();
+    /// Reads from a group until it replies, so that no sender is locked in vain. The target's own
+    /// slot may stay locked for long, so each probe asks for another key of its vShard.
+    private void probe(GroupId group, EntityName target, int attempt) {
+        VShardId vshard = KeySlot.vshardOfSlot(target.slot());
+        String key =
+                IntStream.iterate(0, number -> number + 1)
+                        .mapToObj(number -> attempt + "/" + number)
+                        .filter(one ->
+                                KeySlot.vshardOf(Bytes.utf8(one).toByteArray()).equals(vshard))
+                        .findFirst()
+                        .orElseThrow();
+        Bytes query = new EntityRequest.Locate(target.type(), key).encode();
         var _ =
                 port.cluster
                         .shards()
-                        .ask(
-                                KeySlot.vshardOfSlot(target.slot()),
-                                query,
-                                ReadLevel.LINEARIZABLE,
-                                PROBE,
-                                Reach.FORWARD)
+                        .ask(vshard, query, ReadLevel.LINEARIZABLE, PROBE, Reach.FORWARD)
                         .whenComplete((outcome, _) -> {
                             boolean isUp = outcome instanceof Outcome.Applied;
                             synchronized (this) {
@@ -326,7 +337,8 @@ final class MessageDispatcher {
                                                         : "the group of its target does not reply");
                             }
                             if (!isUp && !port.isClosed()) {
-                                scheduler.after(REST_NANOS_MAX, () -> probe(group, target));
+                                scheduler.after(
+                                        REST_NANOS_MAX, () -> probe(group, target, attempt + 1));
                             }
                             scheduler.after(0, this::start);
                         });

@@ -67,10 +67,15 @@ public final class EntityRows {
 
     /// Replaces a head. A savepoint does not cover that, so it must follow the handler.
     public void replace(EntityName name, EntityHead old, EntityHead next) {
+        replace(name, old, next, rows.entity(name), next.isAbsent() ? null : next.encode());
+    }
+
+    private void replace(
+            EntityName name, EntityHead old, EntityHead next, Bytes row, @Nullable Bytes encoded) {
         if (old.isAbsent() && next.isAbsent()) {
             return;
         }
-        keys.change(rows.entity(name), next.isAbsent() ? null : next.encode());
+        keys.change(row, encoded);
         boolean hasAnotherTime = old.timerMicros() != next.timerMicros();
         TimerIndex index = name.isInOutbox() ? outbox.changed(name, hasAnotherTime) : timers;
         if (hasAnotherTime) {
@@ -98,7 +103,13 @@ public final class EntityRows {
     /// Stores a head that an effect, a move or a transaction brings; null removes it.
     void copy(Bytes row, @Nullable Bytes value, long entryMicros) {
         EntityName name = Rows.entityOf(row);
-        replace(name, head(name), EntityHead.decode(value));
+        EntityHead next = EntityHead.decode(value);
+        replace(
+                name,
+                EntityHead.decode(stored.get(row)),
+                next,
+                row,
+                next.isAbsent() ? null : value);
         revisions.changed(name.slot(), entryMicros);
     }
 

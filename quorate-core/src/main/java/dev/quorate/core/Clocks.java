@@ -51,6 +51,8 @@ final class Clocks {
     private long askedNanos;
     private long jumpedNanos;
     private long nextNanos;
+    private long resendNanos;
+
     private RaftInput.Clock estimate = RaftInput.Clock.UNKNOWN;
     private long doubtMicros;
     private boolean changed;
@@ -67,11 +69,12 @@ final class Clocks {
         this.askedNanos = now.nanos();
         this.jumpedNanos = now.nanos();
         this.nextNanos = now.nanos();
+        this.resendNanos = now.nanos();
     }
 
     /// When [#ask] must be called next.
     long nextDeadlineNanos() {
-        return nextNanos;
+        return isConfirmed() || nextNanos - resendNanos < 0 ? nextNanos : resendNanos;
     }
 
     /// The current estimate if it changed since the last call, else null.
@@ -120,15 +123,32 @@ final class Clocks {
     void ask(MetadataView view, List<GroupReplica> hosted) {
         long now = turn.now().nanos();
         if (now - nextNanos < 0) {
+            if (!isConfirmed() && now - resendNanos >= 0) {
+                // writes wait, and the first query often precedes the links
+                query(now);
+            }
             return;
         }
         peers = next(view, hosted);
         evaluate();
         nextNanos = now + (peers.isEmpty() ? beatNanos : periodNanos);
         askedNanos = now;
+        query(now);
+    }
+
+    private void query(long now) {
+        resendNanos = now + beatNanos;
         for (NodeId peer : peers) {
-            turn.emit(new NodeEffect.Send(peer, new ClockRequest(now)));
+            if (!hasAnswered(peer)) {
+                turn.emit(new NodeEffect.Send(peer, new ClockRequest(now)));
+            }
         }
+    }
+
+    /// Whether a peer has answered a query of the current period.
+    private boolean hasAnswered(NodeId peer) {
+        Sample sample = samples.get(peer);
+        return sample != null && sample.askedNanos() - askedNanos >= 0;
     }
 
     private List<NodeId> next(MetadataView view, List<GroupReplica> hosted) {
@@ -181,13 +201,19 @@ final class Clocks {
                 publish(RaftInput.Clock.RIGHT);
             }
         }
-        for (NodeId peer : peers) {
-            Sample sample = samples.get(peer);
-            if (sample == null || sample.askedNanos() != askedNanos) {
-                return;
-            }
+        if (peers.stream().allMatch(this::hasAnswered) || (!isConfirmed() && mostAgree())) {
+            evaluate();
         }
-        evaluate();
+    }
+
+    /// Whether most nodes have this node's time, so that further answers cannot move the median.
+    private boolean mostAgree() {
+        long agreeing =
+                peers.stream()
+                        .map(samples::get)
+                        .filter(sample -> sample != null && !differs(sample.offsetMicros()))
+                        .count();
+        return 2 * (agreeing + 1) > peers.size() + 1;
     }
 
     private void evaluate() {

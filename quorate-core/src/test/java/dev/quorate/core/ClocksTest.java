@@ -81,6 +81,24 @@ class ClocksTest {
         assertThat(ask(3, 0L, 0L)).isEqualTo(Clock.RIGHT);
     }
 
+    /// Writes wait for the confirmation, and no longer than for a leader.
+    @Test
+    void aLostFirstQueryDelaysTheConfirmationByOneHeartbeat() {
+        long began = nanos;
+        ask(3);
+
+        assertThat(ask(3, 0L, null)).isEqualTo(Clock.RIGHT);
+        assertThat(nanos - began).isLessThan(2 * BEAT_NANOS);
+        assertThat(clocks.nextDeadlineNanos()).isEqualTo(began + 10 * BEAT_NANOS);
+    }
+
+    @Test
+    void onePeerThatDisagreesDoesNotDecideEarly() {
+        ask(3);
+
+        assertThat(ask(3, -HOUR_MICROS, null)).isEqualTo(Clock.UNKNOWN);
+    }
+
     @Test
     void aSingleNodeTrustsItsClock() {
         assertThat(ask(1)).isEqualTo(Clock.RIGHT);

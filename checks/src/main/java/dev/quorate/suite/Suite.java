@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -23,6 +24,11 @@ public final class Suite {
     private static final Path HOME = Path.of("target/suite");
     private static final int MUTANTS_PER_PART = 40;
     private static final int LOG_LINES = 80;
+    private static final int FAILURE_LINES = 9;
+
+    /// JUnit's lines that name a failed test, its exception and the place in the test.
+    private static final Pattern FAILURE =
+            Pattern.compile("^  JUnit Jupiter:|^    => |^ +dev\\.quorate\\.\\S+(Test|IT)\\.java:");
 
     private final SuiteScope scope;
     private final List<SuitePart> parts = new ArrayList<>();
@@ -137,6 +143,10 @@ public final class Suite {
                         false));
     }
 
+    private static List<String> lines(Path log) throws IOException {
+        return new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList();
+    }
+
     private void summarize(Map<String, PartResult> results, PartQueue queue, String sources)
             throws IOException {
         List<String> failed =
@@ -145,10 +155,7 @@ public final class Suite {
                         .map(Map.Entry::getKey)
                         .toList();
         for (String name : failed) {
-            List<String> lines =
-                    new String(Files.readAllBytes(queue.log(name)), StandardCharsets.UTF_8)
-                            .lines()
-                            .toList();
+            List<String> lines = lines(queue.log(name));
             IO.println("\nThe end of " + queue.log(name) + ":");
             lines.stream().skip(Math.max(0, lines.size() - LOG_LINES)).forEach(IO::println);
         }
@@ -163,7 +170,14 @@ public final class Suite {
             leftOut.add(older + " parts, which have passed on earlier sources");
         }
         leftOut.forEach(what -> IO.println("left out: " + what));
-        failed.forEach(name -> IO.println("FAILED: " + name));
+        for (String name : failed) {
+            IO.println("FAILED: " + name);
+            // repeated here, because readers of a long output often see only its end
+            lines(queue.log(name)).stream()
+                    .filter(line -> FAILURE.matcher(line).find())
+                    .limit(FAILURE_LINES)
+                    .forEach(IO::println);
+        }
         IO.println(
                 "%d passed, %d failed, %d skipped"
                         .formatted(

@@ -70,6 +70,10 @@ class LoadTest {
     @Test
     void leadersLeaveANodeWithASlowDiskAndReturn() {
         Simulation simulation = cluster(3);
+        simulation.runUntil(
+                "a leader after the upgrade",
+                () -> simulation.leader(new GroupId(1)).isPresent(),
+                Duration.ofSeconds(30));
         NodeId slow = simulation.leader(new GroupId(1)).orElseThrow();
         simulation.shards.load.slowDisk(slow);
         simulation.shards.load.start();

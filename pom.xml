@@ -32,9 +32,10 @@
     <module>quorate-s3</module>
     <module>quorate-sim</module>
     <module>quorate-entities</module>
+    <module>quorate-query</module>
+    <module>quorate-indexes</module>
     <module>quorate-spring-boot-starter</module>
     <module>quorate-kv-sim</module>
-    <module>quorate-query</module>
     <module>quorate-app</module>
     <module>scenarios</module>
     <module>tutorial</module>
@@ -484,6 +485,7 @@
                 <include>dev/quorate/core/*.java</include>
                 <include>dev/quorate/entities/*.java</include>
                 <include>dev/quorate/entity/*.java</include>
+                <include>dev/quorate/indexes/*.java</include>
                 <include>dev/quorate/kv/*.java</include>
                 <include>dev/quorate/lock/*.java</include>
                 <include>dev/quorate/changes/*.java</include>

@@ -44,7 +44,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
-      <artifactId>quorate-query</artifactId>
+      <artifactId>quorate-indexes</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>

@@ -272,7 +272,7 @@
       <dependencies>
         <dependency>
           <groupId>dev.quorate</groupId>
-          <artifactId>quorate-query</artifactId>
+          <artifactId>quorate-indexes</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -20,6 +20,12 @@
       <artifactId>quorate-entities</artifactId>
     </dependency>
     <dependency>
+      <!-- only for the scenarios of indexes, so that tests of entities get no Lucene -->
+      <groupId>dev.quorate</groupId>
+      <artifactId>quorate-indexes</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>quorate-kv</artifactId>
     </dependency>

@@ -87,6 +87,7 @@ sealed interface SuiteScope {
                                         "quorate-kv",
                                         "quorate-rows",
                                         "quorate-entities",
+                                        "quorate-indexes",
                                         "quorate-client"));
 
         @Override

@@ -32,6 +32,7 @@ class JavaExcerptsTest {
                         "docs/embedding.md",
                         "docs/client.md",
                         "docs/messages.md",
+                        "docs/indexes.md",
                         "docs/transactions.md",
                         "docs/queries.md")) {
             String text = Files.readString(ProjectFiles.ROOT.resolve(page));

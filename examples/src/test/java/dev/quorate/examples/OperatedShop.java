@@ -93,7 +93,7 @@ public final class OperatedShop {
                 IntStream.range(0, ITEMS)
                         .mapToLong(item ->
                                 node.entity(Shop.STOCK, "i" + item)
-                                        .ask(new Shop.Supply(0, 5))
+                                        .ask(new Shop.Supply(0, 5, ""))
                                         .count())
                         .sum());
     }

@@ -18,7 +18,7 @@ class ShopTest {
     @Test
     void anOrderThatIsChargedTooLateIsRefunded() {
         EntityTester<Shop.Order> orders = EntityTester.of(Shop.ORDER, Shop.ENTITIES);
-        orders.with(Shop.STOCK).ask("apple", new Shop.Supply(1, 5));
+        orders.with(Shop.STOCK).ask("apple", new Shop.Supply(1, 5, ""));
         orders.ask("o1", new Shop.Place("apple", "visa", TIMEOUT));
         orders.deliver();
         orders.advance(TIMEOUT);
@@ -38,7 +38,7 @@ class ShopTest {
         public void next(EntitySimulation.Client client) {
             if (client.random().nextInt(3) == 0) {
                 supplied++;
-                client.ask(Shop.STOCK, "apple", new Shop.Supply(1, 5));
+                client.ask(Shop.STOCK, "apple", new Shop.Supply(1, 5, ""));
             } else {
                 String card = client.random().nextInt(4) == 0 ? "declined" : "visa";
                 Duration timeout = Duration.ofMillis(client.random().nextInt(2_000));
@@ -73,7 +73,7 @@ class ShopTest {
                             .toList();
             payments.removeAll(refunds);
             assertThat(paid).isNotEmpty().containsExactlyInAnyOrderElementsOf(payments);
-            assertThat(client.ask(Shop.STOCK, "apple", new Shop.Supply(0, 5)).count())
+            assertThat(client.ask(Shop.STOCK, "apple", new Shop.Supply(0, 5, "")).count())
                     .isEqualTo(supplied - paid.size());
         }
     }

@@ -107,6 +107,7 @@ final class Reports {
                 quorate.serviceSizes(),
                 quorate.entityClient().localSizes(),
                 quorate.entityClient().localOutbox(),
+                quorate.entityClient().localTables(),
                 security == null ? null : security.report().certificate().notAfter(),
                 problems,
                 BackupProblems.lastBackup(quorate.metadata().view().settings()));

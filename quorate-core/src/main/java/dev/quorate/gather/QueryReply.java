@@ -2,10 +2,12 @@ package dev.quorate.gather;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.query.Receipt;
+import dev.quorate.query.TableScan;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.GroupId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,8 +22,18 @@ public sealed interface QueryReply {
             Bytes value,
             long bytes,
             List<Receipt.Part> served,
-            Map<GroupId, Outcome.Rejected> refused)
+            Map<GroupId, Outcome.Rejected> refused,
+            List<TableScan> scans)
             implements QueryReply {
+        /// A result without scans.
+        public Result(
+                Bytes value,
+                long bytes,
+                List<Receipt.Part> served,
+                Map<GroupId, Outcome.Rejected> refused) {
+            this(value, bytes, served, refused, List.of());
+        }
+
         /// The result of work that opens no views.
         public Result(Bytes value, long bytes) {
             this(value, bytes, List.of(), Map.of());
@@ -32,17 +44,40 @@ public sealed interface QueryReply {
     ///
     /// @param blocks each a sequence of rows after their lengths
     /// @param next the position of the next fetch; [#END] after the last rows (rule Q3)
-    record Blocks(List<Bytes> blocks, int next) implements QueryReply {
+    record Blocks(List<Bytes> blocks, int next, List<TableScan> scans) implements QueryReply {
         /// No rows follow.
         public static final int END = -1;
+
+        /// Blocks without scans.
+        public Blocks(List<Bytes> blocks, int next) {
+            this(blocks, next, List.of());
+        }
     }
 
     /// The work has failed.
     record Failure(Outcome.Rejected cause) implements QueryReply {}
 
+    /// How the work has read tables of entities. No caller of an earlier release asks for these.
+    default List<TableScan> scans() {
+        return List.of();
+    }
+
+    /// The same reply with scans.
+    default QueryReply with(List<TableScan> scans) {
+        return switch (this) {
+            case Result one ->
+                    new Result(one.value(), one.bytes(), one.served(), one.refused(), scans);
+            case Blocks one -> new Blocks(one.blocks(), one.next(), scans);
+            case Failure _ -> this;
+        };
+    }
+
     /// Encodes the reply.
     default Bytes encode() {
         BytesWriter out = new BytesWriter();
+        for (TableScan scan : scans()) {
+            out.u8(3).text(scan.table()).text(scan.index()).i64(scan.rows()).text(scan.unfit());
+        }
         switch (this) {
             case Result result -> {
                 out.u8(0)
@@ -52,7 +87,7 @@ public sealed interface QueryReply {
                 new TreeMap<>(result.refused())
                         .forEach((group, cause) -> write(out.i64(group.value()), cause));
             }
-            case Blocks(List<Bytes> blocks, int next) -> out.u8(1).list(blocks).i32(next);
+            case Blocks page -> out.u8(1).list(page.blocks()).i32(page.next());
             case Failure(Outcome.Rejected cause) -> write(out.u8(2), cause);
         }
         return out.finish();
@@ -63,8 +98,13 @@ public sealed interface QueryReply {
     /// @throws IllegalArgumentException if it is none
     static QueryReply decode(Bytes encoded) {
         BytesReader in = new BytesReader(encoded);
+        List<TableScan> scans = new ArrayList<>(0);
+        int kind = in.below(4);
+        for (; kind == 3; kind = in.below(4)) {
+            scans.add(new TableScan(in.text(), in.text(), in.i64(), in.text()));
+        }
         QueryReply reply =
-                switch (in.below(3)) {
+                switch (kind) {
                     case 0 ->
                             new Result(
                                     in.bytes(),
@@ -75,7 +115,7 @@ public sealed interface QueryReply {
                     default -> new Failure(readCause(in));
                 };
         in.end();
-        return reply;
+        return scans.isEmpty() ? reply : reply.with(scans);
     }
 
     private static Map<GroupId, Outcome.Rejected> readRefused(BytesReader in) {

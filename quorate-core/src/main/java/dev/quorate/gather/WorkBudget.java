@@ -3,6 +3,8 @@ package dev.quorate.gather;
 import dev.quorate.api.Outcome;
 import dev.quorate.query.Budget;
 import dev.quorate.query.QueryFailure;
+import dev.quorate.query.TableScan;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -24,6 +26,7 @@ public final class WorkBudget implements Budget, AutoCloseable {
     private final long deadlineNanos;
     private final String traceContext;
     private final Set<BlockBuffer> buffers = new LinkedHashSet<>();
+    private final List<TableScan> scans = new ArrayList<>(0);
     private long reservedBytes;
     private boolean isClosed;
     private volatile Outcome.@Nullable Rejected cancellation;
@@ -126,6 +129,24 @@ public final class WorkBudget implements Budget, AutoCloseable {
     @Override
     public String traceContext() {
         return traceContext;
+    }
+
+    @Override
+    public void report(TableScan scan) {
+        if (parent != null) {
+            parent.report(scan);
+            return;
+        }
+        synchronized (this) {
+            TableScan.add(scans, scan);
+        }
+    }
+
+    /// The scans that were reported since the last call.
+    public synchronized List<TableScan> takeScans() {
+        List<TableScan> taken = List.copyOf(scans);
+        scans.clear();
+        return taken;
     }
 
     private void requireOpen() {

@@ -371,10 +371,12 @@ final class OpenMachine {
 
     /// An index after which the data has neither changed nor moved (rule Q13).
     long lastChange(ViewRequest.LastChange asked) {
-        return machine instanceof LastWrites.Source source
+        LastWrites writes =
+                machine instanceof LastWrites.Source source ? source.lastWrites() : null;
+        return writes != null
                 ? Math.max(
                         sessions.lastMoveIndex(),
-                        source.lastWrites().upperBound(asked.tables(), asked.vshards()))
+                        writes.upperBound(asked.tables(), asked.vshards()))
                 : applied.index();
     }
 

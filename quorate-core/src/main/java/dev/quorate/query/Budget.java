@@ -29,4 +29,9 @@ public interface Budget {
 
     /// The caller's trace context, such as a W3C `traceparent`; empty for none.
     String traceContext();
+
+    /// Adds to the query's [Receipt#scans].
+    ///
+    /// @hidden
+    default void report(TableScan scan) {}
 }

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The log index of the last write to each table and to each vShard of one machine. A query uses it
 /// to validate a view in spite of writes to other data (rule Q13). Not replicated; the machine's
@@ -16,8 +17,8 @@ public final class LastWrites {
     /// A machine that records every command that changes what its views show, except for the steps
     /// of moves. For other machines, any log entry counts as a change.
     public interface Source {
-        /// The writes since the machine was opened.
-        LastWrites lastWrites();
+        /// The writes since the machine was opened; null if it does not record them.
+        @Nullable LastWrites lastWrites();
     }
 
     private final Map<String, Long> byTable = new HashMap<>();

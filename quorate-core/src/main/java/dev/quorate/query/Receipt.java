@@ -32,7 +32,29 @@ public record Receipt(List<Part> parts, int retries, int hedges) {
             long nanos) {}
 
     public Receipt {
-        parts = List.copyOf(parts);
+        parts = parts instanceof ReceiptParts ? parts : List.copyOf(parts);
+    }
+
+    /// How the query has read tables of entities. [#encode] leaves it out.
+    public List<TableScan> scans() {
+        return parts instanceof ReceiptParts known ? known.scans : List.of();
+    }
+
+    /// Whether the query has read tables of entities, and has scanned none of them completely.
+    public boolean usedIndex() {
+        return !scans().isEmpty() && scans().stream().noneMatch(one -> one.index().isEmpty());
+    }
+
+    /// Whether writers had to wait while the views of a job were opened at one moment.
+    public boolean tookLocks() {
+        return parts instanceof ReceiptParts known && known.tookLocks;
+    }
+
+    /// The same receipt with what is known about its query.
+    ///
+    /// @hidden
+    public Receipt with(List<TableScan> scans, boolean tookLocks) {
+        return new Receipt(new ReceiptParts(parts, scans, tookLocks), retries, hedges);
     }
 
     /// The vShards that were read.

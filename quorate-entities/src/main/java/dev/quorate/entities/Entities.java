@@ -3,6 +3,7 @@ package dev.quorate.entities;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.entities.machine.HostedEntities;
+import dev.quorate.entities.machine.TableHost;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityType;
 import dev.quorate.kv.engine.MemoryEngine;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -46,9 +48,14 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
     private final @Nullable RowHost store;
 
     private final Set<String> retired;
+    private final List<DeclaredTable> tables;
 
     private Entities(
-            SortedMap<String, EntityType> types, @Nullable RowHost store, Set<String> retired) {
+            SortedMap<String, EntityType> types,
+            @Nullable RowHost store,
+            Set<String> retired,
+            List<DeclaredTable> tables) {
+        this.tables = tables;
         this.retired = retired;
         this.types = types;
         this.store = store;
@@ -62,7 +69,7 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
                 throw new IllegalArgumentException("there are two entities " + entity.name());
             }
         }
-        return new Entities(Collections.unmodifiableSortedMap(types), null, Set.of());
+        return new Entities(Collections.unmodifiableSortedMap(types), null, Set.of(), List.of());
     }
 
     /// Hosts the Redis store, too. Both use its engine, and neither sees the keys of the other.
@@ -75,7 +82,7 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
                     "entities can share a node only with KvStateMachines: host a service through a"
                             + " ServiceAdapter, and tables or other machines in another cluster");
         }
-        return new Entities(types, rows, retired);
+        return new Entities(types, rows, retired, tables);
     }
 
     /// States that a type of an earlier program was removed on purpose. Its entities stay until
@@ -87,7 +94,26 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
         }
         Set<String> all = new TreeSet<>(retired);
         all.add(type);
-        return new Entities(types, store, Set.copyOf(all));
+        return new Entities(types, store, Set.copyOf(all), tables);
+    }
+
+    /// Lets queries read entities as these tables, and keeps their indexes.
+    ///
+    /// @throws IllegalArgumentException if a table has a type that is not hosted, or the name of
+    ///   another one
+    public Entities with(DeclaredTable... added) {
+        Entities next =
+                new Entities(
+                        types,
+                        store,
+                        retired,
+                        Stream.concat(tables.stream(), Stream.of(added)).toList());
+        next.hostTables().close();
+        return next;
+    }
+
+    private TableHost hostTables() {
+        return tables.isEmpty() ? TableHost.NONE : tables.getFirst().host(tables, types);
     }
 
     /// The entities of stopped nodes, for a recovery from Java. Their rows must be in `data` of
@@ -100,7 +126,8 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
     ///
     /// @hidden
     public HostedEntities inMemory() {
-        return new HostedEntities(types, retired, store, () -> RowStorage.of(new MemoryEngine()));
+        return new HostedEntities(
+                types, retired, hostTables(), store, () -> RowStorage.of(new MemoryEngine()));
     }
 
     /// @hidden
@@ -116,7 +143,9 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
                             + " Back up the cluster with its former program, and restore that into"
                             + " a new one that hosts a ServiceAdapter.");
         }
-        HostedEntities host = new HostedEntities(types, retired, store, () -> storage(config));
+        HostedEntities host =
+                new HostedEntities(types, retired, hostTables(), store, () -> storage(config));
+        host.keepIndexesIn(directory.indexes());
         host.runIn(HandlerContext.STARTING);
         return host;
     }

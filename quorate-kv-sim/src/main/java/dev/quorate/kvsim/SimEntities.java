@@ -11,6 +11,7 @@ import dev.quorate.entities.Entities;
 import dev.quorate.entities.machine.EntityMachine;
 import dev.quorate.entities.machine.FrozenEntities;
 import dev.quorate.entities.machine.HostedEntities;
+import dev.quorate.entities.machine.TableHost;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.Tasks;
@@ -28,6 +29,7 @@ import dev.quorate.node.Scheduler;
 import dev.quorate.node.TransactionClient;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.call.ServiceUpgrade;
+import dev.quorate.query.LastWrites;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimConfig;
@@ -52,6 +54,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -77,6 +80,9 @@ final class SimEntities extends SimProgram {
 
     /// Gives the program of each start, from the one that its node has installed.
     UnaryOperator<Entities> atStart = program -> program;
+
+    /// Sees the program of each start, before its machines open.
+    BiConsumer<StoreProcess, HostedEntities> starting = (_, _) -> {};
 
     /// Gives the tasks that a process registers; null for none.
     @Nullable Function<Scheduler, Tasks> tasks;
@@ -129,7 +135,7 @@ final class SimEntities extends SimProgram {
             List<CompletableFuture<Boolean>> calls) {}
 
     private final class Replica extends StoreMachine
-            implements Viewable<FrozenEntities>, EffectEvaluator.Source {
+            implements Viewable<FrozenEntities>, EffectEvaluator.Source, LastWrites.Source {
         private final GroupId group;
         private HostedEntities program;
 
@@ -151,10 +157,18 @@ final class SimEntities extends SimProgram {
         @Override
         public void openedOn(NodeId node) {
             HostedEntities running = Objects.requireNonNull(hosts.get(node));
-            if (!program.equals(running)) {
+            if (!running.tables().equals(TableHost.NONE)) {
+                program = running;
+                run(program::replica);
+            } else if (!program.equals(running)) {
                 program = running;
                 run(program::machine);
             }
+        }
+
+        @Override
+        public @Nullable LastWrites lastWrites() {
+            return ((EntityMachine) machine()).lastWrites();
         }
 
         @Override
@@ -529,6 +543,7 @@ final class SimEntities extends SimProgram {
         Entities installed = upgraded.contains(process.id) ? after : before;
         HostedEntities program = atStart.apply(installed).inMemory();
         program.simulate(partBytes, this::endDetachedCall);
+        starting.accept(process, program);
         hosts.put(process.id, program);
         starts += 10; // the operator of upgrades takes the numbers between
         ServiceUpgrade gate = process.node.startServices(starts, program);

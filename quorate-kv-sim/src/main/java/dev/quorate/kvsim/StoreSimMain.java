@@ -37,6 +37,7 @@ public final class StoreSimMain {
                         EntityScenario.values(),
                         EffectScenario.values(),
                         MessageScenario.values(),
+                        IndexScenario.values(),
                         ClientScenario.values())
                 .flatMap(Stream::of)
                 .toList();

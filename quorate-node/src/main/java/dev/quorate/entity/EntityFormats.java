@@ -5,10 +5,14 @@ import com.fasterxml.jackson.databind.Module;
 import dev.quorate.message.Message;
 import dev.quorate.node.json.JsonFormats;
 import dev.quorate.service.Codec;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
+import java.lang.invoke.MethodType;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the JSON formats of one entity type. Thread-safe.
@@ -110,5 +114,40 @@ public final class EntityFormats {
     /// @param className its simple name
     public static @Nullable Object readKey(String className, ByteBuffer in) {
         return OrderedKeys.readPlain(className, in);
+    }
+
+    /// The bytes with which the keys of a collection begin if they have these first components.
+    ///
+    /// @throws EntityException if the keys have no such components
+    public static Bytes prefixOf(EntityType.Elements collection, List<Object> values) {
+        Class<?> type = collection.declared().keyType();
+        List<Class<?>> components =
+                type.isRecord()
+                        ? Stream.of(type.getRecordComponents())
+                                .<Class<?>>map(one ->
+                                        MethodType.methodType(one.getType()).wrap().returnType())
+                                .toList()
+                        : List.of();
+        BytesWriter out = new BytesWriter();
+        for (int i = 0; i < values.size(); i++) {
+            Class<?> component = i < components.size() ? components.get(i) : Void.class;
+            Object value =
+                    component == Long.class && values.get(i) instanceof Integer number
+                            ? (Object) number.longValue()
+                            : values.get(i);
+            if (!component.isInstance(value)) {
+                throw new EntityException(
+                        EntityException.Kind.UNSTORABLE,
+                        "the keys of collection %s have the components %s, which do not begin with %s"
+                                .formatted(
+                                        collection.declared().name(),
+                                        components.stream().map(Class::getSimpleName).toList(),
+                                        values.stream()
+                                                .map(one -> one.getClass().getSimpleName())
+                                                .toList()));
+            }
+            OrderedKeys.of(component).writer().accept(value, out);
+        }
+        return out.finish();
     }
 }

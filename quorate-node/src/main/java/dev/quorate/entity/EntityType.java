@@ -1,6 +1,7 @@
 package dev.quorate.entity;
 
 import dev.quorate.message.Message;
+import dev.quorate.node.json.JsonShapes;
 import dev.quorate.service.Service;
 import dev.quorate.types.Bytes;
 import java.util.Collections;
@@ -202,5 +203,11 @@ public record EntityType(
     @Override
     public String toString() {
         return "entity " + name;
+    }
+
+    /// The declared class of the values.
+    public Class<?> valueClass() {
+        Class<?> declared = JsonShapes.classOf(value.codec());
+        return declared == null ? EntityFormats.classOf(initial.get()) : declared;
     }
 }

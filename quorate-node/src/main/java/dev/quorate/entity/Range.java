@@ -23,6 +23,13 @@ public interface Range<K, V> {
     /// Only smaller keys.
     Range<K, V> before(K key);
 
+    /// Only the keys, which must be records, whose first components have these values.
+    ///
+    /// @throws EntityException if the key has no such components
+    default Range<K, V> withPrefix(Object... components) {
+        throw new UnsupportedOperationException("this range has no prefixes");
+    }
+
     /// From the greatest key to the smallest.
     Range<K, V> descending();
 

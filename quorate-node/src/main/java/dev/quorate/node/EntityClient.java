@@ -12,6 +12,7 @@ import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.entity.wire.OutboxHost;
 import dev.quorate.entity.wire.OutboxReport;
+import dev.quorate.entity.wire.TableReport;
 import dev.quorate.entity.wire.TimerFailure;
 import dev.quorate.metadata.HostedServices;
 import dev.quorate.metadata.MetadataCodec;
@@ -72,6 +73,12 @@ public final class EntityClient {
     public OutboxReport localOutbox() {
         EntityHost host = node.entities();
         return host == null ? OutboxReport.NONE : host.report().outbox();
+    }
+
+    /// The indexes in the replicas of this node.
+    public TableReport localTables() {
+        EntityHost host = node.entities();
+        return host == null ? TableReport.NONE : host.report().tables();
     }
 
     /// See [Quorate#entity].

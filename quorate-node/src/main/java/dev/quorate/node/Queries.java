@@ -213,7 +213,9 @@ public final class Queries {
         return with(changed -> changed.traceContext = traceContext);
     }
 
-    /// Passes the receipt of each gather and each run of a job to a listener, before the result.
+    /// Passes the receipt of each gather and each run of a job to a listener, before the result. A
+    /// job or stream over tables of entities passes a second one at its end, with its
+    /// [Receipt#scans].
     public Queries onReceipt(Consumer<Receipt> listener) {
         return with(changed -> changed.receipts = options.receipts.andThen(listener));
     }
@@ -272,7 +274,7 @@ public final class Queries {
             RunningQuery.Scattered scattered =
                     query.await(query.scatter(query.named(operation, request)));
             requireSnapshot();
-            return gathered(scattered, operation, request);
+            return gathered(query, scattered, operation, request);
         } catch (QueryFailure failure) {
             throw rejected(failure);
         }
@@ -301,8 +303,8 @@ public final class Queries {
                                                     result.complete(
                                                             complete(
                                                                     gathered(
-                                                                            scattered, operation,
-                                                                            request)));
+                                                                            query, scattered,
+                                                                            operation, request)));
                                                 } catch (Throwable thrown) {
                                                     result.completeExceptionally(
                                                             thrown instanceof QueryFailure typed
@@ -318,18 +320,21 @@ public final class Queries {
     }
 
     private <Q, P> Gathered<P> gathered(
-            RunningQuery.Scattered scattered, GatherOperation<?, Q, P> operation, Q request) {
-        options.receipts.accept(scattered.receipt());
+            RunningQuery query,
+            RunningQuery.Scattered scattered,
+            GatherOperation<?, Q, P> operation,
+            Q request) {
+        Receipt receipt = query.report(scattered.receipt(), /* tookLocks= */ false);
         Optional<P> value =
                 combine(
                         scattered.answers(),
                         operation,
                         (left, right) -> operation.combine(request, left, right));
         if (scattered.missing().isEmpty()) {
-            return new Gathered.Complete<>(value.orElseThrow(), scattered.receipt());
+            return new Gathered.Complete<>(value.orElseThrow(), receipt);
         }
         host.count(QueryHost.Event.FAILURE, 1);
-        return new Gathered.Partial<>(value, scattered.missing(), scattered.receipt());
+        return new Gathered.Partial<>(value, scattered.missing(), receipt);
     }
 
     static <P> Optional<P> combine(
@@ -444,7 +449,9 @@ public final class Queries {
                 name,
                 (query, job) -> {
                     try (query) {
-                        return body.apply(job);
+                        R result = body.apply(job);
+                        query.reportLaterScans();
+                        return result;
                     }
                 });
     }
@@ -466,6 +473,7 @@ public final class Queries {
                                                     return true;
                                                 }
                                                 query.close();
+                                                query.reportLaterScans();
                                                 return false;
                                             } catch (QueryFailure failure) {
                                                 query.close();
@@ -481,7 +489,8 @@ public final class Queries {
                                             return rows.next();
                                         }
                                     })
-                            .onClose(query::close);
+                            .onClose(query::close)
+                            .onClose(query::reportLaterScans);
                 });
     }
 
@@ -534,7 +543,7 @@ public final class Queries {
             opened.answers().forEach(query::finish);
             return null;
         }
-        options.receipts.accept(opened.receipt());
+        var _ = query.report(opened.receipt(), /* tookLocks= */ false);
         return new Job(query, opened, options.prefetched);
     }
 
@@ -543,18 +552,22 @@ public final class Queries {
         long openNanos =
                 options.deadline == null ? deadlineNanos(Shards.DEFAULT_DEADLINE) : deadlineNanos;
         RunningQuery.Scattered opened = null;
+        boolean tookLocks = false;
         if (options.consistency != QueryOptions.Consistency.EACH_VSHARD
                 && options.snapshot == null) {
             BodyScope.requireOutside();
             opened = new ValidatedOpen(query).open(openNanos);
-            opened = opened == null ? openLocked(query, deadlineNanos) : opened;
+            if (opened == null) {
+                opened = openLocked(query, deadlineNanos);
+                tookLocks = opened != null;
+            }
         }
         opened = opened == null ? query.await(query.open(options.level, openNanos)) : opened;
         requireSnapshot();
         if (!opened.missing().isEmpty()) {
             throw new QueryFailure(incomplete(opened.missing()));
         }
-        options.receipts.accept(opened.receipt());
+        var _ = query.report(opened.receipt(), tookLocks);
         return new Job(query, opened, /* prefetched= */ null);
     }
 

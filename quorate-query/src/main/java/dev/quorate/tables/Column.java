@@ -17,6 +17,10 @@ public record Column(String name, ValueType type, int size, Search search) {
     /// The name of the first column of every table, which has its keys.
     public static final String KEY = "_key";
 
+    /// The name of the second column of a table of elements, which has their keys in the
+    /// collection.
+    public static final String ELEMENT = "_element";
+
     /// Most dimensions of a vector.
     public static final int DIMENSIONS_MAX = 16_384;
 

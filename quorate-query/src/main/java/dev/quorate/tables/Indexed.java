@@ -1,7 +1,9 @@
 package dev.quorate.tables;
 
+import dev.quorate.query.Budget;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
+import java.util.List;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.util.FixedBitSet;
@@ -11,6 +13,15 @@ import org.apache.lucene.util.FixedBitSet;
 public interface Indexed {
     /// The index, which the view keeps open.
     IndexReader reader();
+
+    /// The view in which one column is searched; called first. It lasts as long as this one.
+    ///
+    /// @param table has only the columns that the query needs
+    /// @throws dev.quorate.query.QueryFailure if the column has no complete index
+    default Indexed forSearch(Table table, Column column, VShardSet vshards, Budget budget)
+            throws IOException {
+        return this;
+    }
 
     /// Checks that the rows in these vShards are indexed as a table declares; called before a
     /// search.
@@ -22,6 +33,13 @@ public interface Indexed {
     /// not change the set; statistics are cached for as long as the same one is returned.
     FixedBitSet documents(LeafReaderContext segment, Table table, VShardSet vshards)
             throws IOException;
+
+    /// Like [#documents], but it may leave out the rows outside some ranges.
+    default FixedBitSet candidates(
+            LeafReaderContext segment, Table table, VShardSet vshards, List<ColumnRanges> ranges)
+            throws IOException {
+        return documents(segment, table, vshards);
+    }
 
     /// Reads the rows of a segment.
     ///

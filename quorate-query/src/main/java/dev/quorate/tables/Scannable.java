@@ -3,6 +3,7 @@ package dev.quorate.tables;
 import dev.quorate.query.Budget;
 import dev.quorate.types.VShardSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,16 @@ public interface Scannable {
     /// The same, but it may leave out the rows that a filter does not need.
     default Cursor scan(Table table, VShardSet vshards, ScanFilter filter, Budget budget) {
         return scan(table, vshards, budget);
+    }
+
+    /// The same for an engine with indexes, which may also leave out the rows outside these ranges.
+    default Cursor scan(
+            Table table,
+            VShardSet vshards,
+            ScanFilter filter,
+            List<ColumnRanges> ranges,
+            Budget budget) {
+        return scan(table, vshards, filter, budget);
     }
 
     /// Whether all rows of a table, in any vShard, follow its [Table#layout]. If not, queries ask

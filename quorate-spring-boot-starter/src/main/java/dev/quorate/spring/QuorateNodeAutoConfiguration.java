@@ -3,10 +3,12 @@ package dev.quorate.spring;
 import dev.quorate.admin.NodeAdmin;
 import dev.quorate.admin.NodeMetrics;
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.entities.DeclaredTable;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.TaskHandler;
 import dev.quorate.entity.Tasks;
+import dev.quorate.entity.Unique;
 import dev.quorate.listener.QuorateListener;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.node.PendingNode;
@@ -28,8 +30,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -61,7 +65,8 @@ public class QuorateNodeAutoConfiguration {
             ObjectProvider<StateMachineFactory> factory,
             ObjectProvider<Entity<?>> entities,
             ObjectProvider<Service<?, ?, ?>> services,
-            ObjectProvider<Procedures> procedures) {
+            ObjectProvider<Procedures> procedures,
+            ListableBeanFactory beans) {
         QuorateBuilder builder =
                 Quorate.builder(Path.of(properties.directory()))
                         .settings(properties.settings())
@@ -69,7 +74,8 @@ public class QuorateNodeAutoConfiguration {
                                 factory.getIfAvailable(() ->
                                         machinesOf(
                                                 entities.stream().toList(),
-                                                services.stream().toList())));
+                                                services.stream().toList(),
+                                                beans)));
         Optional.ofNullable(properties.cluster()).ifPresent(builder::cluster);
         Optional.ofNullable(properties.secret()).map(Path::of).ifPresent(builder::secret);
         if (!properties.founders().isEmpty()) {
@@ -88,7 +94,7 @@ public class QuorateNodeAutoConfiguration {
     }
 
     private static StateMachineFactory machinesOf(
-            List<Entity<?>> entities, List<Service<?, ?, ?>> services) {
+            List<Entity<?>> entities, List<Service<?, ?, ?>> services, ListableBeanFactory beans) {
         if (entities.isEmpty()) {
             return Services.of(services.toArray(new Service<?, ?, ?>[0]));
         }
@@ -99,7 +105,7 @@ public class QuorateNodeAutoConfiguration {
                             + " into entities with ServiceAdapter");
         }
         require("dev.quorate.entities.Entities", "quorate-entities", "the beans " + entities);
-        return OnDisk.of(entities);
+        return OnDisk.of(entities, beans);
     }
 
     private static void require(String className, String artifact, String user) {
@@ -113,8 +119,16 @@ public class QuorateNodeAutoConfiguration {
     private static final class OnDisk {
         private OnDisk() {}
 
-        static StateMachineFactory of(List<Entity<?>> entities) {
-            return Entities.of(entities.toArray(new Entity<?>[0]));
+        static StateMachineFactory of(List<Entity<?>> entities, ListableBeanFactory beans) {
+            Stream<Entity<?>> unique =
+                    beans.getBeanProvider(Unique.class).stream().map(Unique::entity);
+            return Entities.of(
+                            Stream.concat(entities.stream(), unique)
+                                    .distinct()
+                                    .toArray(Entity<?>[]::new))
+                    .with(
+                            beans.getBeanProvider(DeclaredTable.class).stream()
+                                    .toArray(DeclaredTable[]::new));
         }
     }
 

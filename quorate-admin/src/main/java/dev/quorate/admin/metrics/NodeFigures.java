@@ -3,6 +3,7 @@ package dev.quorate.admin.metrics;
 import dev.quorate.admin.backup.ArchiveProgress;
 import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.wire.OutboxReport;
+import dev.quorate.entity.wire.TableReport;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.NodeStatus;
@@ -37,6 +38,7 @@ public record NodeFigures(
         ServiceSizes services,
         Map<String, EntitySize> entities,
         OutboxReport outbox,
+        TableReport tables,
         @Nullable Instant certificateEnd,
         ProblemList problems,
         @Nullable Instant lastBackup) {

@@ -73,7 +73,22 @@ final class ServiceMetrics {
                             "quorate_outbox_delay_seconds",
                             "How long the oldest message or task that this node should start has"
                                     + " been due.",
-                            from -> from.outbox().delayMicros() / 1e6));
+                            from -> from.outbox().delayMicros() / 1e6),
+                    new Metric(
+                            "quorate_index_progress_ratio",
+                            Metric.Kind.GAUGE,
+                            List.of("index"),
+                            "How much of an index of entities is built on this node; 1 once it is"
+                                    + " ready.",
+                            from ->
+                                    from.tables().indexes().stream()
+                                            .map(one ->
+                                                    Metric.Sample.of(one.progress(), one.name()))
+                                            .toList()),
+                    Metric.gauge(
+                            "quorate_index_disk_bytes",
+                            "Size of the files of these indexes.",
+                            from -> from.tables().bytes()));
 
     private ServiceMetrics() {}
 

@@ -1,5 +1,6 @@
 package dev.quorate.entities.machine;
 
+import dev.quorate.api.StateScan;
 import dev.quorate.api.Viewable;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.effect.EffectEvaluator;
@@ -10,16 +11,20 @@ import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.kv.engine.RowSource;
 import dev.quorate.kv.keyspace.EntityRows;
+import dev.quorate.kv.keyspace.KeyMarks;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.kv.machine.FrozenRows;
 import dev.quorate.kv.machine.RowHost;
 import dev.quorate.kv.machine.RowMachine;
 import dev.quorate.kv.machine.RowProgram;
+import dev.quorate.query.LastWrites;
 import dev.quorate.storage.snapshot.SnapshotReader;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,13 +36,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The state machine of one group's entities, and perhaps of Redis keys beside them.
 public final class EntityMachine extends RowMachine
-        implements Viewable<FrozenEntities>, EffectEvaluator.Source {
+        implements Viewable<FrozenEntities>, EffectEvaluator.Source, LastWrites.Source {
     private final AtomicReference<UserCode> code;
     private final Handlers handlers;
     private final DetachedCalls detached;
     private final EntityEvaluator evaluator;
     private final Consumer<EntityMachine> onClose;
     private volatile List<OutboxItem> oldestFailures = List.of();
+    private @Nullable GroupTables tables;
+    private @Nullable KeyMarks marks;
 
     /// @param partBytes see [RowEffect#PART_BYTES]
     EntityMachine(
@@ -102,6 +109,88 @@ public final class EntityMachine extends RowMachine
         evaluator.reset();
         keys().entities().outbox().abandon();
         super.restore(index, in);
+        if (marks != null) {
+            keys().restartMarks(marks);
+            saveMarks(marks);
+        }
+        if (tables != null) {
+            keys().observe(tables);
+            tables.restored();
+        }
+    }
+
+    /// Opens the tables of a node's replica, before its first entry.
+    void openTables(GroupId group, NodeHandlers node) {
+        tables =
+                node.tables()
+                        .open(
+                                group,
+                                new GroupTables.Source() {
+                                    @Override
+                                    public KeyMarks mark(Set<String> types) {
+                                        KeyMarks started =
+                                                keys().startMarks(
+                                                                group,
+                                                                types,
+                                                                () ->
+                                                                        node.context()
+                                                                                .get()
+                                                                                .randomId());
+                                        marks = started;
+                                        saveMarks(started);
+                                        return started;
+                                    }
+
+                                    @Override
+                                    public FrozenRows freeze() {
+                                        return frozenRows();
+                                    }
+
+                                    @Override
+                                    public long count(String type) {
+                                        EntitySize size = keys().entities().sizes().get(type);
+                                        return size == null ? 0 : size.count();
+                                    }
+                                },
+                                node.context());
+        if (marks == null) {
+            removeMarks();
+        }
+        if (tables != null) {
+            keys().observe(tables);
+            var _ = durableApplied();
+        }
+    }
+
+    @Override
+    public List<Bytes> applyFirst(List<Command> commands, long resultBytesMax) {
+        try {
+            return super.applyFirst(commands, resultBytesMax);
+        } finally {
+            if (tables != null) {
+                tables.applied(keys().status().index());
+            }
+        }
+    }
+
+    @Override
+    public long durableApplied() {
+        long index = super.durableApplied();
+        if (tables != null) {
+            // rows on the heap lose their marks in any restart
+            tables.durable(isPersistent() ? index : Long.MAX_VALUE);
+        }
+        return index;
+    }
+
+    @Override
+    public @Nullable LastWrites lastWrites() {
+        return tables == null ? null : tables.lastWrites();
+    }
+
+    @Override
+    public StateScan scan() {
+        return tables == null ? super.scan() : tables.scan(super.scan());
     }
 
     Keyspace keyspace() {
@@ -175,12 +264,14 @@ public final class EntityMachine extends RowMachine
     @Override
     public FrozenEntities view() {
         FrozenRows frozen = freeze();
-        return new FrozenEntities(
-                this,
-                handlers,
-                detached,
-                frozen,
-                evaluator.readMicros(frozen.status().stampMicros()));
+        FrozenEntities view =
+                new FrozenEntities(
+                        this,
+                        handlers,
+                        detached,
+                        frozen,
+                        evaluator.readMicros(frozen.status().stampMicros()));
+        return tables == null ? view : tables.view(view);
     }
 
     /// Opens an entity for a test, until the next entry.
@@ -201,6 +292,9 @@ public final class EntityMachine extends RowMachine
     public void destroy() {
         evaluator.calls.close();
         keys().entities().outbox().abandon();
+        if (tables != null) {
+            tables.close(/* removes= */ true);
+        }
         super.destroy();
     }
 
@@ -209,6 +303,9 @@ public final class EntityMachine extends RowMachine
         onClose.accept(this);
         evaluator.calls.close();
         keys().entities().outbox().abandon();
+        if (tables != null) {
+            tables.close(/* removes= */ false);
+        }
         super.close();
     }
 }

@@ -366,6 +366,8 @@ final class EntityWrites {
                         place != Place.LOG
                                 && handlers.context().get().isActive(name.type(), version),
                 new Outgoing(handlers, place, micros),
+                // a logged message must have one result on all replicas, whatever they declare
+                place == Place.LOG ? TableHost.NONE : handlers.tables(),
                 micros);
     }
 }

@@ -23,7 +23,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The entities of a group at one moment, for snapshots and for reads of all keys. Thread-safe.
-public final class FrozenEntities implements MaskedReader, AutoCloseable {
+public class FrozenEntities implements MaskedReader, AutoCloseable {
     /// Limits of the heads that one scan of the engine returns.
     private static final int PAGE_ROWS = 256;
 
@@ -51,6 +51,19 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
         this.frozen = frozen;
         this.micros = micros;
     }
+
+    /// Takes over a view that was just opened.
+    protected FrozenEntities(FrozenEntities opened) {
+        this(opened.machine, opened.handlers, opened.detached, opened.frozen, opened.micros);
+    }
+
+    /// The rows, until the view is closed.
+    protected final FrozenRows rows() {
+        return frozen;
+    }
+
+    /// Called when the last user has closed the view.
+    protected void released() {}
 
     /// Only on the group's lane.
     @Override
@@ -188,6 +201,7 @@ public final class FrozenEntities implements MaskedReader, AutoCloseable {
     public void close() {
         if (users.decrementAndGet() == 0) {
             frozen.close();
+            released();
         }
     }
 }

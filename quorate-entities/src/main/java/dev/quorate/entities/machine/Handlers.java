@@ -35,7 +35,8 @@ record Handlers(
         Map<String, EntityType> types,
         Supplier<UserCode> code,
         Supplier<HandlerContext> context,
-        TaskCatalog tasks) {
+        TaskCatalog tasks,
+        TableHost tables) {
     private static final int KEY_LENGTH_MAX = 100;
     private static final int DETAIL_LENGTH_MAX = 1_000;
 

@@ -34,6 +34,7 @@ import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardId;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -59,13 +60,14 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     private volatile HandlerContext context = HandlerContext.ALONE;
     private volatile int partBytes = RowEffect.PART_BYTES;
     private volatile @Nullable NodeOutbox outbox;
+    private volatile @Nullable Path indexes;
     private @Nullable RowStorage own;
     private boolean isClosed;
 
     /// Without retired types.
     public HostedEntities(
             Map<String, EntityType> types, @Nullable RowHost store, Supplier<RowStorage> opener) {
-        this(types, Set.of(), store, opener);
+        this(types, Set.of(), TableHost.NONE, store, opener);
     }
 
     /// @param store shares its rows; null if the entities have their own
@@ -74,13 +76,24 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     public HostedEntities(
             Map<String, EntityType> types,
             Set<String> retired,
+            TableHost tables,
             @Nullable RowHost store,
             Supplier<RowStorage> opener) {
         this.types = types;
         this.store = store;
         this.opener = opener;
         this.retired = retired;
-        node = new NodeHandlers(types, () -> context);
+        node = new NodeHandlers(types, () -> context, tables);
+    }
+
+    /// Keeps the indexes of tables in a directory; before the first machine opens.
+    public void keepIndexesIn(Path directory) {
+        indexes = directory;
+        node.tables().keepIndexesIn(directory);
+    }
+
+    public TableHost tables() {
+        return node.tables();
     }
 
     /// For a simulator, before the first machine opens.
@@ -118,7 +131,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         });
         List<String> hung = new ArrayList<>(node.detached().hung());
         Optional.ofNullable(outbox).ifPresent(running -> hung.addAll(running.hungTasks()));
-        return new HandlerReport(hung, timers, outboxReport(sizes));
+        return new HandlerReport(hung, timers, outboxReport(sizes), node.tables().report());
     }
 
     private OutboxReport outboxReport(SortedMap<String, EntitySize> sizes) {
@@ -181,8 +194,15 @@ public final class HostedEntities implements EntityHost, QueryProvider {
 
     @Override
     public EntityMachine open(GroupId group) {
-        EntityMachine machine = storage().open(group, this::machine);
+        EntityMachine machine = storage().open(group, this::replica);
         machines.add(machine);
+        return machine;
+    }
+
+    /// The machine of one of this node's replicas, with its tables.
+    public EntityMachine replica(RowMachine.Setup setup) {
+        EntityMachine machine = machine(setup);
+        machine.openTables(setup.group(), node);
         return machine;
     }
 
@@ -244,6 +264,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
                                 EntityQueries.OUTBOX,
                                 EntityQueries.OLDEST_FAILURES,
                                 EntityQueries.TYPES));
+        all.addAll(node.tables().functions());
         if (store != null) {
             all.addAll(store.functions());
         }
@@ -282,11 +303,17 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     @Override
     public void discard(GroupId group) {
         storage().discard(group);
+        node.tables().discard(group);
     }
 
     @Override
     public void keepOnly(List<GroupId> hosted) {
         storage().keepOnly(hosted);
+        node.tables().keepOnly(hosted);
+        Path unused = indexes;
+        if (unused != null && !node.tables().hasIndexes()) {
+            IndexDirectories.remove(unused);
+        }
     }
 
     @Override
@@ -335,6 +362,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     @Override
     public synchronized void close() {
         Optional.ofNullable(outbox).ifPresent(NodeOutbox::close);
+        node.tables().close();
         if (!isClosed && own != null) {
             own.close();
         }

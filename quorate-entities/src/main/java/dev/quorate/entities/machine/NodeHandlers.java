@@ -22,19 +22,22 @@ record NodeHandlers(
         DetachedCalls detached,
         TimerNotes timers,
         TaskCatalog tasks,
+        TableHost tables,
         AtomicReference<@Nullable BiConsumer<GroupId, List<OutboxIndex.Ticket>>> dispatcher) {
-    NodeHandlers(Map<String, EntityType> types, Supplier<HandlerContext> context) {
+    NodeHandlers(
+            Map<String, EntityType> types, Supplier<HandlerContext> context, TableHost tables) {
         this(
                 types,
                 context,
                 new DetachedCalls(),
                 new TimerNotes(),
                 new TaskCatalog(),
+                tables,
                 new AtomicReference<>());
     }
 
     /// @param code receives their failures
     Handlers reportingTo(Supplier<UserCode> code) {
-        return new Handlers(types, code, context, tasks);
+        return new Handlers(types, code, context, tasks, tables);
     }
 }

@@ -1,9 +1,11 @@
 package dev.quorate.entities.machine;
 
+import dev.quorate.entity.EntityFormats;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.Range;
 import dev.quorate.kv.engine.RowOrder;
 import dev.quorate.types.Bytes;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -46,11 +48,23 @@ record RowRange<K, V>(
         return below(encode(key));
     }
 
+    @Override
+    public Range<K, V> withPrefix(Object... components) {
+        Bytes prefix = handle.guard.use(() -> EntityFormats.prefixOf(formats, List.of(components)));
+        byte[] end = prefix.toByteArray();
+        int length = end.length;
+        while (length > 0 && ++end[length - 1] == 0) {
+            length--;
+        }
+        RowRange<K, V> from = above(prefix);
+        return length == 0 ? from : from.below(Bytes.wrap(Arrays.copyOf(end, length)));
+    }
+
     private Bytes encode(K key) {
         return handle.guard.use(() -> formats.keys().encode(key));
     }
 
-    private Range<K, V> above(Bytes bound) {
+    private RowRange<K, V> above(Bytes bound) {
         return Bytes.compareUnsigned(bound, lower) <= 0
                 ? this
                 : new RowRange<>(handle, formats, bound, upper, isDescending, count);

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
     final Outgoing outgoing;
     private final EntityStore target;
+    private final TableHost tables;
     private final IntPredicate activeVersions;
 
     /// The stamps of collections whose last element this call has removed.
@@ -42,9 +43,11 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
             EntityStore target,
             IntPredicate activeVersions,
             Outgoing outgoing,
+            TableHost tables,
             long micros) {
         super(type, name, head, target.source(), target.rows(), micros);
         this.target = target;
+        this.tables = tables;
         this.outgoing = outgoing;
         this.activeVersions = activeVersions;
         version = head.version();
@@ -78,6 +81,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
     @Override
     public Object set(Object next) {
         guard.run(() -> {
+            tables.requireFit(type.name(), "", null, next, () -> value);
             Bytes encoded = encode(type.value(), next);
             guard.write(encoded.length());
             value = encoded;
@@ -89,11 +93,14 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
     public <K, V> void put(Sorted<K, V> collection, K key, V next) {
         guard.run(() -> {
             EntityType.Elements formats = formatsOf(collection);
-            var _ =
-                    replace(
-                            collection.name(),
-                            formats.keys().encodeVerified(key),
-                            encode(formats.values(), next));
+            Bytes encodedKey = formats.keys().encodeVerified(key);
+            tables.requireFit(
+                    type.name(),
+                    collection.name(),
+                    key,
+                    next,
+                    () -> element(parts.get(collection.name()), encodedKey));
+            var _ = replace(collection.name(), encodedKey, encode(formats.values(), next));
         });
     }
 

@@ -6,10 +6,11 @@ import java.util.List;
 ///
 /// @param hung the calls that have exceeded their time and still run
 /// @param timers the types that have failed timers in the node's replicas
-public record HandlerReport(List<String> hung, List<FailedTimers> timers, OutboxReport outbox) {
+public record HandlerReport(
+        List<String> hung, List<FailedTimers> timers, OutboxReport outbox, TableReport tables) {
     /// No trouble.
     public static final HandlerReport NONE =
-            new HandlerReport(List.of(), List.of(), OutboxReport.NONE);
+            new HandlerReport(List.of(), List.of(), OutboxReport.NONE, TableReport.NONE);
 
     /// The failed timers of a type.
     ///

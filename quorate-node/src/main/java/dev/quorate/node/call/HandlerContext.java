@@ -43,6 +43,11 @@ public interface HandlerContext {
         return "";
     }
 
+    /// Whether the free space of this node's disk is below its reserve.
+    default boolean isDiskLow() {
+        return false;
+    }
+
     /// Why a transaction must not add data to a vShard; null if it may.
     default @Nullable String growthRefusal(VShardId vshard) {
         return null;

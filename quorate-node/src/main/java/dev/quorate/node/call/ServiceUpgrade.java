@@ -2,6 +2,7 @@ package dev.quorate.node.call;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.metadata.DiskAlerts;
 import dev.quorate.metadata.HostedServices;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
@@ -122,6 +123,11 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         @Override
         public boolean hasEffects() {
             return ClusterFeature.ENTITY_EFFECTS.isIn(zero.view().version());
+        }
+
+        @Override
+        public boolean isDiskLow() {
+            return new DiskAlerts(zero.view()).of(self.node()) != null;
         }
 
         @Override

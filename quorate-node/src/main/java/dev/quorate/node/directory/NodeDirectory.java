@@ -26,7 +26,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// The files of one node: `quorate.toml`, `catalog`, `lives`, `founding`, `joining`, `left`,
-/// `recovery`, `replicas`, `tls/`, `journal/`, `metadata`, `snapshots/`, `states/` and `data/`.
+/// `recovery`, `replicas`, `tls/`, `journal/`, `metadata`, `snapshots/`, `states/`, `data/` and
+/// `indexes/`.
 ///
 /// Decides whether the node restarts, founds, joins or must not start (rule R22). The order of the
 /// steps ensures that the next start can decide correctly after a crash at any point:
@@ -174,6 +175,11 @@ public final class NodeDirectory {
     /// Directory for state machines with files.
     public Path data() {
         return root.resolve("data");
+    }
+
+    /// Directory for the indexes of entities, which the node rebuilds if they are missing.
+    public Path indexes() {
+        return root.resolve("indexes");
     }
 
     /// Whether the directory contains no files of a node.

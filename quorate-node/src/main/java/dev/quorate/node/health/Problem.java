@@ -61,7 +61,10 @@ public record Problem(
         HANDLERS_REPLAYED,
         OUTBOX_FAILING,
         OUTBOX_DELAYED,
-        TASKS_PAUSED;
+        TASKS_PAUSED,
+        INDEX_BUILDING,
+        INDEX_FAILED,
+        VALUES_UNFIT;
 
         /// Such as `node-down`.
         public String label() {

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Derives the [Shape] of a type from the way in which Jackson writes it.
 public final class JsonShapes {
@@ -226,5 +227,12 @@ public final class JsonShapes {
                 + (format == null
                         ? ""
                         : " written as " + (format.shape() + " " + format.pattern()).strip());
+    }
+
+    /// The declared class of a codec's values; null unless it is one of JSON.
+    public static @Nullable Class<?> classOf(Codec<?> codec) {
+        return codec instanceof JsonCodec<?> json
+                ? json.reader().getValueType().getRawClass()
+                : null;
     }
 }

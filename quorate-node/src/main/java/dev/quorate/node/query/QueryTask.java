@@ -6,7 +6,9 @@ import dev.quorate.gather.QueryReply;
 import dev.quorate.gather.QueryRequest;
 import dev.quorate.gather.WorkBudget;
 import dev.quorate.query.QueryFailure;
+import dev.quorate.query.TableScan;
 import dev.quorate.types.Bytes;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -116,7 +118,11 @@ abstract class QueryTask {
     }
 
     private Bytes encode(QueryReply reply) {
-        Bytes encoded = reply.encode();
+        List<TableScan> scans = new ArrayList<>(0);
+        for (QueryTask task = this; task != null; task = task.parent) {
+            scans.addAll(task.budget.takeScans());
+        }
+        Bytes encoded = reply.with(scans).encode();
         if (encoded.length() > host.ports.limits().resultBytes()) {
             throw QueryFailure.resultTooLarge(host.ports.limits().resultBytes());
         }

@@ -8,6 +8,7 @@ import dev.quorate.gather.WorkBudget;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Receipt;
+import dev.quorate.query.TableScan;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardSet;
 import java.time.Duration;
@@ -52,6 +53,8 @@ public final class RunningQuery implements AutoCloseable {
 
     // guarded by this
     private final List<CompletableFuture<?>> pending = new ArrayList<>();
+    private final List<TableScan> scans = new ArrayList<>(0);
+    private @Nullable Receipt opened;
     private @Nullable QueryFailure end;
 
     RunningQuery(QueryHost host, long id, String name, QueryOptions options, long deadlineNanos) {
@@ -194,10 +197,37 @@ public final class RunningQuery implements AutoCloseable {
                             if (reply instanceof QueryReply.Result result) {
                                 host.count(QueryHost.Event.RESULT_BYTE, result.value().length());
                             }
+                            reply.scans().forEach(this::scanned);
                             listener.accept(new Answer(node, call[0], execution, reply));
                         });
         calls.add(call[0]);
         return call[0];
+    }
+
+    private synchronized void scanned(TableScan scan) {
+        TableScan.add(scans, scan);
+    }
+
+    /// Passes a receipt with the scans so far to the caller's listener.
+    public Receipt report(Receipt receipt, boolean tookLocks) {
+        Receipt complete;
+        synchronized (this) {
+            complete = receipt.with(scans, tookLocks);
+            opened = complete;
+        }
+        options.receipts.accept(complete);
+        return complete;
+    }
+
+    /// Passes the receipt again if rounds or streams have read tables of entities since.
+    public void reportLaterScans() {
+        Receipt first;
+        synchronized (this) {
+            first = opened == null || opened.scans().equals(scans) ? null : opened;
+        }
+        if (first != null) {
+            var _ = report(first, first.tookLocks());
+        }
     }
 
     void finishNow(long call) {

@@ -73,6 +73,9 @@ final class ColumnPruning {
                 boolean keyDecides =
                         sort.input().core() instanceof PlanNode.Scan
                                 && !keys.isEmpty()
+                                && RowIdentity.of(sort)
+                                        .filter(namesOf(keys)::containsAll)
+                                        .isPresent()
                                 && sort.after() == null;
                 below.addAll(namesOf(keyDecides ? keys : sort.columns()));
             }

@@ -4,6 +4,7 @@ import dev.quorate.entity.EntityLimits;
 import dev.quorate.node.Queries;
 import dev.quorate.query.Formats;
 import dev.quorate.tables.Column;
+import dev.quorate.tables.ColumnRanges;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.ValueType;
@@ -266,6 +267,13 @@ public final class Expr {
     public Predicate<RowValues> test(List<Column> columns) {
         Evaluator condition = Evaluator.of(this, columns).require(ValueType.BOOLEAN);
         return row -> condition.valueOf(row) instanceof Boolean holds && holds;
+    }
+
+    /// The ranges in which columns lie where this condition holds.
+    ///
+    /// @hidden
+    public List<ColumnRanges> impliedRanges(List<Column> columns) {
+        return ImpliedRanges.of(this, columns);
     }
 
     /// Appends the expression.

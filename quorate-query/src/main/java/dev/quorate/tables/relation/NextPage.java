@@ -55,9 +55,9 @@ final class NextPage {
                         RowIdentity.of(sort)
                                 .orElseThrow(() ->
                                         refused(
-                                                "equal rows would be skipped; keep the _key of each"
-                                                        + " table or the keys of the groups, or use"
-                                                        + " distinct or stream")));
+                                                "equal rows would be skipped; keep the _key and any"
+                                                    + " _element of each table or the keys of the"
+                                                    + " groups, or use distinct or stream")));
         List<Column> columns = sort.columns();
         int[] order = SortKey.positions(sort.keys(), columns);
         for (int i = 0; i < order.length && !undecided.isEmpty(); i++) {

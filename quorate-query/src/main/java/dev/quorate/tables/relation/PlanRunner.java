@@ -3,7 +3,6 @@ package dev.quorate.tables.relation;
 import dev.quorate.query.Budget;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.RowValues;
-import dev.quorate.tables.ScanFilter;
 import dev.quorate.tables.Scannable;
 import dev.quorate.types.VShardSet;
 import java.util.List;
@@ -16,8 +15,13 @@ import java.util.function.Predicate;
 /// @param leaves produces the rows of each [PlanNode.Scan] and [PlanNode.Input]
 record PlanRunner(BiFunction<PlanNode, Pushdown, RowProducer> leaves, Budget budget) {
     static Scannable.Cursor open(
-            Scannable view, VShardSet mask, PlanNode.Scan scan, ScanFilter filter, Budget budget) {
-        return view.scan(scan.table(), mask.intersection(scan.vshards()), filter, budget);
+            Scannable view, VShardSet mask, PlanNode.Scan scan, Pushdown needed, Budget budget) {
+        return view.scan(
+                scan.table(),
+                mask.intersection(scan.vshards()),
+                needed.filterOf(scan),
+                needed.ranges(),
+                budget);
     }
 
     /// The rows of a scan in one view.
@@ -25,7 +29,7 @@ record PlanRunner(BiFunction<PlanNode, Pushdown, RowProducer> leaves, Budget bud
             Scannable view, VShardSet mask, PlanNode leaf, Pushdown needed, Budget budget) {
         PlanNode.Scan scan = (PlanNode.Scan) leaf;
         return consumer -> {
-            Scannable.Cursor rows = open(view, mask, scan, needed.filterOf(scan), budget);
+            Scannable.Cursor rows = open(view, mask, scan, needed, budget);
             while (rows.next()) {
                 consumer.accept(rows);
             }

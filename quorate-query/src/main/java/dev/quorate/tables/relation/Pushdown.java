@@ -1,6 +1,7 @@
 package dev.quorate.tables.relation;
 
 import dev.quorate.tables.Column;
+import dev.quorate.tables.ColumnRanges;
 import dev.quorate.tables.ScanFilter;
 import dev.quorate.tables.ScanFilter.IntegerTest;
 import dev.quorate.tables.Table;
@@ -8,7 +9,9 @@ import dev.quorate.tables.ValueType;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongPredicate;
@@ -18,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// Predicate pushdown: conditions on the columns of a step, which a later step will check (ADR 88).
 /// The step may therefore leave out rows that fail one. Null fails all of them, so this also holds
 /// below an outer join.
-record Pushdown(List<Among> strings, List<IntegerTest> integers) {
-    static final Pushdown NONE = new Pushdown(List.of(), List.of());
+record Pushdown(List<Among> strings, List<IntegerTest> integers, List<ColumnRanges> ranges) {
+    static final Pushdown NONE = new Pushdown(List.of(), List.of(), List.of());
 
     /// A string column has one of these values.
     record Among(int column, Set<String> values) {}
@@ -83,7 +86,7 @@ record Pushdown(List<Among> strings, List<IntegerTest> integers) {
 
     /// Adds a condition, which is tested first.
     Pushdown with(IntegerTest test) {
-        return new Pushdown(strings, PlanNode.concat(List.of(test), integers));
+        return new Pushdown(strings, PlanNode.concat(List.of(test), integers), ranges);
     }
 
     /// @param positions the new position of each column; negative to drop its conditions
@@ -96,6 +99,11 @@ record Pushdown(List<Among> strings, List<IntegerTest> integers) {
                 integers.stream()
                         .map(one ->
                                 new IntegerTest(positions.applyAsInt(one.column()), one.passes()))
+                        .filter(one -> one.column() >= 0)
+                        .toList(),
+                ranges.stream()
+                        .map(one ->
+                                new ColumnRanges(positions.applyAsInt(one.column()), one.ranges()))
                         .filter(one -> one.column() >= 0)
                         .toList());
     }
@@ -117,7 +125,16 @@ record Pushdown(List<Among> strings, List<IntegerTest> integers) {
                 moreIntegers.add(new IntegerTest(position, passes));
             }
         }
-        return new Pushdown(moreStrings, moreIntegers);
+        Map<Integer, List<ColumnRanges.Range>> byColumn = new TreeMap<>();
+        for (ColumnRanges one : PlanNode.concat(ranges, condition.impliedRanges(columns))) {
+            byColumn.merge(one.column(), one.ranges(), ImpliedRanges::both);
+        }
+        return new Pushdown(
+                moreStrings,
+                moreIntegers,
+                byColumn.entrySet().stream()
+                        .map(one -> new ColumnRanges(one.getKey(), one.getValue()))
+                        .toList());
     }
 
     /// The strings that a column can have where a condition holds; null for any value.

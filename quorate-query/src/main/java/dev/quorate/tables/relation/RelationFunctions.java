@@ -194,8 +194,7 @@ public final class RelationFunctions {
         public Iterator<Tuple> run(Scannable view, VShardSet mask, PlanNode plan, Budget budget) {
             PlanNode.Scan scan = (PlanNode.Scan) plan.core();
             Scannable.Cursor rows =
-                    PlanRunner.open(
-                            view, mask, scan, Pushdown.NONE.atCore(plan).filterOf(scan), budget);
+                    PlanRunner.open(view, mask, scan, Pushdown.NONE.atCore(plan), budget);
             int width = plan.columns().size();
             List<Tuple> found = new ArrayList<>(1);
             Consumer<RowValues> pipe =

@@ -1,6 +1,7 @@
 package dev.quorate.tables.relation;
 
 import dev.quorate.tables.Column;
+import dev.quorate.tables.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,11 @@ final class RowIdentity {
     /// The names of such columns; nothing if two rows may be equal.
     static Optional<List<String>> of(PlanNode plan) {
         return switch (plan) {
-            case PlanNode.Scan _ -> Optional.of(List.of(Column.KEY));
+            case PlanNode.Scan scan ->
+                    Optional.of(
+                            hasElements(scan.table())
+                                    ? List.of(Column.KEY, Column.ELEMENT)
+                                    : List.of(Column.KEY));
             case PlanNode.Filter filter -> of(filter.input());
             case PlanNode.Sort sort -> of(sort.input());
             case PlanNode.Group group -> Optional.of(group.keys());
@@ -30,6 +35,10 @@ final class RowIdentity {
                                                             .toList()));
             case PlanNode.Union _, PlanNode.Input _ -> Optional.empty();
         };
+    }
+
+    private static boolean hasElements(Table table) {
+        return table.columns().size() > 1 && table.columns().get(1).name().equals(Column.ELEMENT);
     }
 
     /// The new names of columns; nothing if one of them is dropped or changed.

@@ -68,9 +68,10 @@ public record SortKey(String column, boolean isDescending) {
         return Stream.concat(first.stream(), rest).mapToInt(i -> i).toArray();
     }
 
-    /// Whether a column has the keys of a table, perhaps under a prefix.
+    /// Whether a column has the keys of a table or of its elements, perhaps under a prefix.
     static boolean isKey(Column column) {
-        return column.name().equals(Column.KEY) || column.name().endsWith("." + Column.KEY);
+        String name = column.name().substring(column.name().lastIndexOf('.') + 1);
+        return name.equals(Column.KEY) || name.equals(Column.ELEMENT);
     }
 
     private static int compare(@Nullable Object left, @Nullable Object right, int sign) {

@@ -48,6 +48,15 @@ final class SearchOperation<V> implements ScanOperation<V, SearchRequest, List<H
                                 Hit.merge(left, right, Hit.NEAREST_FIRST, request.count()));
     }
 
+    /// A search that needs the index of its column.
+    static SearchOperation<Indexed> indexed(String name, Search<Indexed> search) {
+        return new SearchOperation<>(
+                name,
+                Indexed.class,
+                (group, mask, request, hits, budget) ->
+                        search.run(request.in(group, mask, budget), mask, request, hits, budget));
+    }
+
     /// What nodes register.
     Stream<QueryFunction<?, ?>> functions() {
         return Stream.of(gather, this);

@@ -4,6 +4,7 @@ import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.service.Codec;
 import dev.quorate.tables.Column;
+import dev.quorate.tables.ColumnRanges;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.Row;
@@ -89,10 +90,19 @@ record SearchRequest(
         return LuceneFields.name(table, column());
     }
 
+    List<ColumnRanges> ranges() {
+        return filter.impliedRanges(table.columns());
+    }
+
+    /// The view of a group for this search.
+    Indexed in(Indexed group, VShardSet mask, Budget budget) throws IOException {
+        return group.forSearch(table, column(), mask, budget);
+    }
+
     /// The documents of a segment that are in the mask and pass the filter.
     FixedBitSet eligible(Indexed view, LeafReaderContext segment, VShardSet mask, Budget budget)
             throws IOException {
-        FixedBitSet all = view.documents(segment, table, mask);
+        FixedBitSet all = view.candidates(segment, table, mask, ranges());
         if (filter.equals(Expr.TRUE)) {
             return all;
         }

@@ -49,7 +49,7 @@ public final class Spatial {
     private static final List<Test> TESTS = List.of(Test.values());
 
     static final SearchOperation<Indexed> FIND =
-            new SearchOperation<>("quorate.spatial", Indexed.class, Spatial::find);
+            SearchOperation.indexed("quorate.spatial", Spatial::find);
 
     private enum Test {
         INTERSECTS,

@@ -24,7 +24,7 @@ public final class Text {
 
     /// Its scores are negated, so that the best hit has the lowest one.
     static final SearchOperation<Indexed> SCORE =
-            new SearchOperation<>("quorate.text.score", Indexed.class, TextScorer::score);
+            SearchOperation.indexed("quorate.text.score", TextScorer::score);
 
     private final Selection selection;
 

@@ -94,11 +94,12 @@ final class TextStatistics {
     private TextStatistics() {}
 
     private static List<Long> count(
-            Indexed view, VShardSet mask, SearchRequest request, Budget budget) {
+            Indexed group, VShardSet mask, SearchRequest request, Budget budget) {
         List<Bytes> words = new BytesReader(request.parameters()).list();
         long[] counts = new long[2 + words.size()];
         String field = request.field();
         try {
+            Indexed view = request.in(group, mask, budget);
             for (LeafReaderContext segment : view.reader().leaves()) {
                 Terms terms = segment.reader().terms(field);
                 if (terms != null) {

@@ -5,6 +5,7 @@ import dev.quorate.query.Budget;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.RowValues;
+import dev.quorate.tables.ScanFilter;
 import dev.quorate.tables.Scannable;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Values;
@@ -39,7 +40,7 @@ public final class Vectors {
     static final SearchOperation<Scannable> EXACT =
             new SearchOperation<>("quorate.vectors.exact", Scannable.class, Vectors::scan);
     static final SearchOperation<Indexed> HNSW =
-            new SearchOperation<>("quorate.vectors.hnsw", Indexed.class, Vectors::walk);
+            SearchOperation.indexed("quorate.vectors.hnsw", Vectors::walk);
 
     /// Hits from HNSW graphs. Their distances are exact, but nearer rows may be missing, and
     /// replicas may find different ones.
@@ -135,7 +136,9 @@ public final class Vectors {
                 (float[])
                         Objects.requireNonNull(Values.read(new BytesReader(request.parameters())));
         Predicate<RowValues> filter = request.filter().test(request.table().columns());
-        for (Scannable.Cursor row = view.scan(request.table(), mask, budget); row.next(); ) {
+        for (Scannable.Cursor row =
+                        view.scan(request.table(), mask, ScanFilter.NONE, request.ranges(), budget);
+                row.next(); ) {
             if (filter.test(row)) {
                 offer(row, target, request, hits);
             }

@@ -22,7 +22,9 @@ import org.apache.lucene.util.FixedBitSet;
 
 /// Finds the live documents of a table within a mask (rule Q1), and keeps the latest such sets of
 /// one index. Thread-safe.
-final class DocumentSets {
+///
+/// @hidden
+public final class DocumentSets {
     private static final int SETS_MAX = 128;
 
     /// @param segment changes with the segment's deletions
@@ -33,6 +35,12 @@ final class DocumentSets {
 
     private final LinkedHashMap<Key, Found> recent =
             new LinkedHashMap<>(SETS_MAX, 1, /* accessOrder= */ true);
+
+    /// The live documents of a segment with the term [RowDocuments#part] of these vShards.
+    public FixedBitSet documents(LeafReader segment, String table, VShardSet vshards)
+            throws IOException {
+        return of(segment, table, vshards).documents();
+    }
 
     Found of(LeafReader segment, String table, VShardSet vshards) throws IOException {
         Key key = new Key(segment.getReaderCacheHelper().getKey(), table, vshards);

@@ -11,7 +11,9 @@ import org.apache.lucene.index.SegmentReadState;
 import org.apache.lucene.index.SegmentWriteState;
 
 /// Lucene's own format, with vectors of up to [Column#DIMENSIONS_MAX] dimensions instead of 1,024.
-final class IndexFormat extends Lucene104Codec {
+///
+/// @hidden
+public final class IndexFormat extends Lucene104Codec {
     private static final KnnVectorsFormat HNSW = new Lucene99HnswVectorsFormat();
 
     /// It has the name of Lucene's format, which therefore reads the files.

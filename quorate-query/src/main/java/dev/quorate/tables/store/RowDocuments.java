@@ -36,12 +36,14 @@ import org.apache.lucene.util.BytesRefBuilder;
 import org.jspecify.annotations.Nullable;
 
 /// How a row is a Lucene document; `docs/formats/query.md` lists the fields.
-final class RowDocuments {
+///
+/// @hidden
+public final class RowDocuments {
     /// The vShard in two bytes, the table, a zero byte, and the key.
-    static final String ID = "id";
+    public static final String ID = "id";
 
     /// The same without the key.
-    static final String PART = "part";
+    public static final String PART = "part";
 
     static final String TABLE = "table";
     static final String ROW = "row";
@@ -56,11 +58,13 @@ final class RowDocuments {
         return (term.bytes[term.offset] & 0xff) << Byte.SIZE | (term.bytes[term.offset + 1] & 0xff);
     }
 
-    static BytesRef part(int vshard, String table) {
+    /// The term in [#PART].
+    public static BytesRef part(int vshard, String table) {
         return term(vshard, table + '\0');
     }
 
-    static Term id(String table, String key) {
+    /// The term in [#ID].
+    public static Term id(String table, String key) {
         return new Term(ID, term(Table.vshardOf(key).value(), table + '\0' + key));
     }
 

@@ -25,8 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// verifies each block that it reads later. Thread-safe.
 ///
 /// Damage is thrown as a temporary [QueryFailure], so that a query asks another replica.
-final class VerifiedDirectory extends FilterDirectory {
+///
+/// @hidden
+public final class VerifiedDirectory extends FilterDirectory {
     private final Path path;
+    private final String remedy;
     private final Map<String, int[]> checksums = new ConcurrentHashMap<>();
     // the files that are not being written any more
     private final Set<String> complete = new ConcurrentSkipListSet<>();
@@ -34,25 +37,28 @@ final class VerifiedDirectory extends FilterDirectory {
 
     /// @param path names the directory in messages
     VerifiedDirectory(Directory files, Path path) {
+        this(files, path, "a snapshot of another replica replaces it, otherwise restore a backup");
+    }
+
+    /// The same with another remedy for damage.
+    public VerifiedDirectory(Directory files, Path path, String remedy) {
         super(files);
         this.path = path;
+        this.remedy = remedy;
     }
 
     /// Names a damaged file; empty if none was found.
-    String damage() {
+    public String damage() {
         return damage;
     }
 
     private QueryFailure damaged(String name) {
-        damage =
-                "the index file "
-                        + path.resolve(name)
-                        + " is damaged; a snapshot of another replica replaces it, otherwise"
-                        + " restore a backup";
+        damage = "the index file " + path.resolve(name) + " is damaged; " + remedy;
         return QueryFailure.lost(damage);
     }
 
-    void verifyLastCommit() throws IOException {
+    /// Verifies the files of the last commit.
+    public void verifyLastCommit() throws IOException {
         if (DirectoryReader.indexExists(this)) {
             for (String name :
                     SegmentInfos.readLatestCommit(this).files(/* includeSegmentsFile= */ true)) {
@@ -105,18 +111,21 @@ final class VerifiedDirectory extends FilterDirectory {
         checksums.remove(name);
     }
 
-    Scrub scrub() {
+    /// Begins to verify all files again.
+    public Scrub scrub() {
         return new Scrub();
     }
 
     /// Verifies all present files again, also the parts that no query reads. One thread uses it.
-    final class Scrub implements AutoCloseable {
+    public final class Scrub implements AutoCloseable {
         private final ArrayDeque<String> names = new ArrayDeque<>(complete);
         private @Nullable IndexInput file;
         private @Nullable FileChecksums progress;
 
+        private Scrub() {}
+
         /// Reads about so many bytes, and returns their number; 0 at the end.
-        long next(int bytesMax) {
+        public long next(int bytesMax) {
             while (!names.isEmpty()) {
                 String name = names.element();
                 try {

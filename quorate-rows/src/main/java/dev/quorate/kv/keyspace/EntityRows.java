@@ -76,6 +76,7 @@ public final class EntityRows {
             return;
         }
         keys.change(row, encoded);
+        keys.changed(name, old, next);
         boolean hasAnotherTime = old.timerMicros() != next.timerMicros();
         TimerIndex index = name.isInOutbox() ? outbox.changed(name, hasAnotherTime) : timers;
         if (hasAnotherTime) {

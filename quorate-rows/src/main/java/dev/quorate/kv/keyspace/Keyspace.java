@@ -7,6 +7,7 @@ import dev.quorate.kv.engine.WriteSet;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -48,6 +50,7 @@ public final class Keyspace {
     private WriteSet pending = new WriteSet();
     private Status status;
     private volatile EntityRows entities;
+    private @Nullable KeyMarks marks;
     private Semantics semantics = Semantics.LATEST;
     private long lastWrite;
     private long writtenBytes;
@@ -600,6 +603,35 @@ public final class Keyspace {
         return entities;
     }
 
+    /// Marks the changes of entities of some types from now on.
+    ///
+    /// @param random gives the ids of marks
+    public KeyMarks startMarks(GroupId group, Set<String> types, LongSupplier random) {
+        KeyMarks started = new KeyMarks(engine, group, applied(), types, random);
+        marks = started;
+        return started;
+    }
+
+    /// Takes over the marks of the state that this one has replaced.
+    public void restartMarks(KeyMarks earlier) {
+        earlier.restart();
+        marks = earlier;
+    }
+
+    void changed(EntityName name, EntityHead old, EntityHead next) {
+        if (marks != null) {
+            marks.changed(name, old, next);
+        }
+    }
+
+    private Bytes applied() {
+        return new BytesWriter()
+                .i64(rows.generation())
+                .i64(status.index())
+                .i64(status.stampMicros())
+                .finish();
+    }
+
     /// The kept results.
     public KeptRows kept() {
         return kept;
@@ -627,6 +659,9 @@ public final class Keyspace {
     public void write() {
         pending.put(rows.status(), status.encode());
         entities.write(pending);
+        if (marks != null) {
+            marks.addTo(pending, applied());
+        }
         pending.after(lastWrite);
         if (state != WriteState.HELD) {
             state = entryMicros == 0 ? WriteState.COMPLETE : WriteState.PARTIAL;
@@ -635,6 +670,9 @@ public final class Keyspace {
         writtenBytes += pending.bytes();
         work.written();
         lastWrite = engine.write(pending);
+        if (marks != null) {
+            marks.written();
+        }
         for (RowObserver observer : observers) {
             pending.rows().forEach(observer::changed);
         }

@@ -15,6 +15,7 @@ import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.engine.WriteSet;
 import dev.quorate.kv.keyspace.Generations;
 import dev.quorate.kv.keyspace.KeyChanges;
+import dev.quorate.kv.keyspace.KeyMarks;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.kv.keyspace.Status;
@@ -355,6 +356,33 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
     /// @throws GoneBack if the engine has lost writes
     protected final void requireKept() {
         engine.requireKept(keys.lastWrite());
+    }
+
+    /// Makes new ids of marks durable, so that an index of idle rows outlasts a restart. Without
+    /// room, a later entry stores them.
+    protected final void saveMarks(KeyMarks marks) {
+        if (marks.hasNewIds() && engine.persistent() && keys.entities().count() > 0) {
+            try {
+                keys.write();
+                engine.flush(keys.lastWrite());
+            } catch (StorageFull _) {
+                keys.undo();
+            }
+        }
+    }
+
+    /// Removes the marks of a program that had indexes, if there is room for that.
+    protected final void removeMarks() {
+        try {
+            KeyMarks.remove(engine, group);
+        } catch (StorageFull _) {
+            // they cover no later entry, so no index relies on them
+        }
+    }
+
+    /// Whether the rows outlast a restart, with their marks.
+    protected final boolean isPersistent() {
+        return engine.persistent();
     }
 
     /// The present state; a snapshot replaces it.

@@ -442,7 +442,7 @@ final class SimMachines implements StateMachineFactory {
         }
 
         @Override
-        public LastWrites lastWrites() {
+        public @Nullable LastWrites lastWrites() {
             return source.lastWrites();
         }
     }

@@ -1,0 +1,30 @@
+package dev.quorate.entities.machine;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Removes the files of indexes. They are derived from rows, so a failure is only logged.
+public final class IndexDirectories {
+    private static final Logger LOG = LoggerFactory.getLogger(IndexDirectories.class);
+
+    private IndexDirectories() {}
+
+    /// Removes a directory with its content, if it exists.
+    public static void remove(Path directory) {
+        if (Files.isDirectory(directory)) {
+            try (Stream<Path> files = Files.walk(directory)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.deleteIfExists(file);
+                }
+            } catch (IOException | UncheckedIOException failure) {
+                LOG.warn("Cannot remove the indexes in {}: {}", directory, failure.toString());
+            }
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package dev.quorate.indexes;
+
+import dev.quorate.api.UnknownCommand;
+import dev.quorate.entities.DeclaredTable;
+import dev.quorate.entities.machine.TableHost;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.EntityType;
+import dev.quorate.entity.Sorted;
+import dev.quorate.indexes.replica.HostedTables;
+import dev.quorate.indexes.replica.TableDefinition;
+import dev.quorate.tables.Column;
+import dev.quorate.tables.Row;
+import dev.quorate.tables.Table;
+import dev.quorate.tables.relation.Relation;
+import dev.quorate.types.Bytes;
+import java.util.List;
+import java.util.Map;
+
+/// An entity type, or one of its collections, as a table that queries read. Immutable.
+///
+/// ```java
+/// static final EntityTable<Customer> CUSTOMERS =
+///         EntityTable.of(CUSTOMER, Column.string("city"), Column.text("notes"))
+///                 .indexed("city", "notes");
+///
+/// Quorate node = Quorate.start(config, Entities.of(CUSTOMER).with(CUSTOMERS));
+/// Relation.of(CUSTOMERS.table()).where(column("city").eq("Oslo")).list(node.queries());
+/// ```
+///
+/// Columns name the components of the stored records, also nested ones as in `address.city`. A
+/// value that is no record has the column `value`. Methods throw an [InvalidInput] for a column
+/// that names no component, or has another type.
+///
+/// @param <V> the values of the entities, or of the elements
+public final class EntityTable<V> implements DeclaredTable {
+    /// The last column of [#tableWithRecords].
+    public static final String RECORD = TableDefinition.RECORD;
+
+    private final TableDefinition definition;
+
+    private EntityTable(TableDefinition definition) {
+        this.definition = definition;
+    }
+
+    /// A row for each stored entity, with its key in `_key`. The table has the name of the type.
+    public static <S> EntityTable<S> of(Entity<S> type, Column... columns) {
+        return new EntityTable<>(TableDefinition.of(type.type(), null, List.of(columns)));
+    }
+
+    /// A row for each element of a collection, with its entity's key in `_key`, and its own key in
+    /// `_element`. A column such as `_element.day` names a component of that. The table is called
+    /// `type.collection`.
+    public static <V> EntityTable<V> of(
+            Entity<?> type, Sorted<?, V> collection, Column... columns) {
+        return new EntityTable<>(TableDefinition.of(type.type(), collection, List.of(columns)));
+    }
+
+    /// The same table with an index on each of these columns. Filters use it, and text, HNSW and
+    /// spatial searches need it. Collections have no indexes.
+    public EntityTable<V> indexed(String... columns) {
+        return new EntityTable<>(definition.indexed(List.of(columns)));
+    }
+
+    /// The table for queries.
+    public Table table() {
+        return definition.table();
+    }
+
+    /// The same with the stored values in the column [#RECORD], for [#recordOf].
+    public Table tableWithRecords() {
+        return definition.tableWithRecords();
+    }
+
+    /// All rows of [#tableWithRecords].
+    public Relation records() {
+        return Relation.of(tableWithRecords());
+    }
+
+    /// The stored value in a row that has the column [#RECORD].
+    ///
+    /// @throws dev.quorate.entity.EntityException if this program cannot read it
+    public V recordOf(Row row) {
+        try {
+            return definition.values().decode(row.get(RECORD, Bytes.class));
+        } catch (UnknownCommand unreadable) {
+            throw new EntityException(
+                    EntityException.Kind.UNSTORABLE,
+                    "key " + row.key() + ": " + unreadable.getMessage(),
+                    unreadable);
+        }
+    }
+
+    /// The keys and stored values in rows of [#records], in their order.
+    public List<Map.Entry<String, V>> entriesOf(List<Row> rows) {
+        return rows.stream().map(row -> Map.entry(row.key(), recordOf(row))).toList();
+    }
+
+    /// @hidden
+    @Override
+    public TableHost host(List<DeclaredTable> all, Map<String, EntityType> types) {
+        return new HostedTables(
+                all.stream().map(one -> ((EntityTable<?>) one).definition.in(types)).toList());
+    }
+
+    @Override
+    public String toString() {
+        return table().describe();
+    }
+}

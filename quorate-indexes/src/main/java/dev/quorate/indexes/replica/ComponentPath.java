@@ -1,0 +1,149 @@
+package dev.quorate.indexes.replica;
+
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.quorate.tables.InvalidInput;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The way from a stored value to the component that a column names. Thread-safe.
+///
+/// @param steps for each part of the name, the accessor in each class that has it
+/// @param types of the component; several for the records of a sealed interface
+record ComponentPath(List<Map<Class<?>, Method>> steps, Set<Class<?>> types) {
+    /// Names a value that has no components.
+    private static final String WHOLE = "value";
+
+    /// @param subject names the column in errors
+    /// @throws InvalidInput if there is no such component
+    static ComponentPath of(Class<?> root, String name, String subject) {
+        List<Map<Class<?>, Method>> steps = new ArrayList<>();
+        Set<Class<?>> types = Set.of(root);
+        if (name.equals(WHOLE)
+                && variantsOf(root).noneMatch(one -> accessorsOf(one).containsKey(WHOLE))) {
+            return new ComponentPath(steps, Set.of(boxed(root)));
+        }
+        for (String part : name.split("\\.", -1)) {
+            Map<Class<?>, Method> step = new LinkedHashMap<>();
+            Set<String> known = new TreeSet<>();
+            for (Class<?> variant : types.stream().flatMap(ComponentPath::variantsOf).toList()) {
+                Map<String, Method> accessors = accessorsOf(variant);
+                known.addAll(accessors.keySet());
+                Method accessor = accessors.get(part);
+                if (accessor != null) {
+                    // an application opens its packages only to Jackson
+                    ClassUtil.checkAndFixAccess(accessor, true);
+                    step.put(variant, accessor);
+                }
+            }
+            if (step.isEmpty()) {
+                throw new InvalidInput(
+                        InvalidInput.Problem.UNKNOWN_COLUMN,
+                        subject,
+                        "%s has no component %s%s"
+                                .formatted(
+                                        namesOf(types),
+                                        part,
+                                        known.isEmpty()
+                                                ? (steps.isEmpty()
+                                                        ? "; call the column " + WHOLE
+                                                        : "")
+                                                : ", only " + known));
+            }
+            steps.add(step);
+            types = step.values().stream().map(ComponentPath::typeOf).collect(Collectors.toSet());
+        }
+        return new ComponentPath(steps, types);
+    }
+
+    static String namesOf(Set<Class<?>> types) {
+        return types.stream()
+                .map(Class::getSimpleName)
+                .sorted()
+                .collect(Collectors.joining(" or "));
+    }
+
+    private static Stream<Class<?>> variantsOf(Class<?> type) {
+        return type.isSealed() && !type.isEnum()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(ComponentPath::variantsOf)
+                : Stream.of(type);
+    }
+
+    /// Those of a record, or the getters of a class such as Kotlin's.
+    private static Map<String, Method> accessorsOf(Class<?> type) {
+        Map<String, Method> accessors = new TreeMap<>();
+        if (type.isRecord()) {
+            Stream.of(type.getRecordComponents())
+                    .forEach(one -> accessors.put(one.getName(), one.getAccessor()));
+        } else if (!type.isEnum() && !type.getPackageName().startsWith("java.")) {
+            for (Method method : type.getMethods()) {
+                String name = method.getName();
+                if (method.getParameterCount() == 0
+                        && !Modifier.isStatic(method.getModifiers())
+                        && !name.equals("getClass")
+                        && name.matches("(get|is)\\p{Lu}.*")) {
+                    accessors.put(
+                            name.startsWith("is")
+                                    ? name
+                                    : Character.toLowerCase(name.charAt(3)) + name.substring(4),
+                            method);
+                }
+            }
+        }
+        return accessors;
+    }
+
+    private static Class<?> typeOf(Method accessor) {
+        return accessor.getGenericReturnType() instanceof ParameterizedType generic
+                        && generic.getRawType() == Optional.class
+                        && generic.getActualTypeArguments()[0] instanceof Class<?> content
+                ? content
+                : boxed(accessor.getReturnType());
+    }
+
+    private static Class<?> boxed(Class<?> type) {
+        return MethodType.methodType(type).wrap().returnType();
+    }
+
+    /// The component; null if it is null, empty, or missing in this variant.
+    @Nullable Object in(Object root) {
+        Object value = root;
+        for (Map<Class<?>, Method> step : steps) {
+            Method accessor = step.get(value.getClass());
+            for (var others = step.entrySet().iterator(); accessor == null && others.hasNext(); ) {
+                var other = others.next();
+                accessor = other.getKey().isInstance(value) ? other.getValue() : null;
+            }
+            Object next = accessor == null ? null : invoke(accessor, value);
+            value = next instanceof Optional<?> optional ? optional.orElse(null) : next;
+            if (value == null) {
+                return null;
+            }
+        }
+        return value;
+    }
+
+    private static @Nullable Object invoke(Method accessor, Object value) {
+        try {
+            return accessor.invoke(value);
+        } catch (IllegalAccessException | InvocationTargetException failure) {
+            throw new InvalidInput(
+                    InvalidInput.Problem.WRONG_TYPE,
+                    accessor.getName(),
+                    "its accessor has thrown " + ClassUtil.getRootCause(failure));
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package dev.quorate.indexes.replica;
+
+import dev.quorate.tables.store.RowDocuments;
+import dev.quorate.types.Bytes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.lucene.index.DocValues;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.NumericDocValues;
+import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.index.Terms;
+import org.apache.lucene.index.TermsEnum;
+import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.StringHelper;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the documents of entities in one reader. Not thread-safe.
+final class IndexDocuments {
+    private final List<LeafReaderContext> segments;
+    private final List<TermsEnum> ids = new ArrayList<>();
+    private @Nullable PostingsEnum postings;
+
+    /// A live document.
+    record Found(LeafReaderContext segment, int document) {
+        long hash() throws IOException {
+            NumericDocValues hashes = DocValues.getNumeric(segment.reader(), ColumnIndex.HASH);
+            return hashes.advanceExact(document) ? hashes.longValue() : 0;
+        }
+    }
+
+    /// Receives documents.
+    interface Visitor {
+        void document(String key, Found found) throws IOException;
+    }
+
+    IndexDocuments(IndexReader reader) throws IOException {
+        segments = reader.leaves();
+        for (LeafReaderContext segment : segments) {
+            ids.add(Terms.getTerms(segment.reader(), RowDocuments.ID).iterator());
+        }
+    }
+
+    /// Whether a document, which may be null, is right for a value, which may be null.
+    static boolean agree(@Nullable Found found, @Nullable Object value) throws IOException {
+        return found == null
+                ? value == null
+                : value != null && found.hash() == ColumnIndex.hashOf(value);
+    }
+
+    /// Null for none.
+    @Nullable Found find(ColumnIndex index, String key) throws IOException {
+        BytesRef id = index.idOf(key).bytes();
+        for (int i = segments.size() - 1; i >= 0; i--) {
+            Found found = ids.get(i).seekExact(id) ? live(i) : null;
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Found live(int segment) throws IOException {
+        Bits live = segments.get(segment).reader().getLiveDocs();
+        PostingsEnum documents = ids.get(segment).postings(postings, PostingsEnum.NONE);
+        postings = documents;
+        while (documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
+            if (live == null || live.get(documents.docID())) {
+                return new Found(segments.get(segment), documents.docID());
+            }
+        }
+        return null;
+    }
+
+    /// Visits the documents in a range of keys of a vShard, in any order.
+    ///
+    /// @param after exclusive; null for the start
+    /// @param last inclusive; null for the end
+    void visit(
+            ColumnIndex index,
+            int vshard,
+            @Nullable Bytes after,
+            @Nullable Bytes last,
+            Visitor visitor)
+            throws IOException {
+        BytesRef prefix = RowDocuments.part(vshard, index.field());
+        BytesRef from = after == null ? prefix : index.idOf(after.toUtf8()).bytes();
+        BytesRef through = last == null ? null : index.idOf(last.toUtf8()).bytes();
+        for (int i = 0; i < segments.size(); i++) {
+            TermsEnum terms = ids.get(i);
+            BytesRef id = terms.seekCeil(from) == TermsEnum.SeekStatus.END ? null : terms.term();
+            for (;
+                    id != null
+                            && StringHelper.startsWith(id, prefix)
+                            && (through == null || id.compareTo(through) <= 0);
+                    id = terms.next()) {
+                Found found = after != null && id.equals(from) ? null : live(i);
+                if (found != null) {
+                    visitor.document(
+                            new String(
+                                    id.bytes,
+                                    id.offset + prefix.length,
+                                    id.length - prefix.length,
+                                    StandardCharsets.UTF_8),
+                            found);
+                }
+            }
+        }
+    }
+
+    /// Receives a key whose document is wrong.
+    interface Difference {
+        /// One key.
+        ///
+        /// @param value null if it should have no document
+        void found(String key, @Nullable Object value) throws IOException;
+    }
+
+    /// Compares an index with a page of its rows. That builds, repairs and checks it.
+    ///
+    /// @param after as for the page
+    void compare(
+            ColumnIndex index,
+            int vshard,
+            @Nullable Bytes after,
+            StoredTable.Page page,
+            StoredRow.Unfit unfit,
+            Difference differences)
+            throws IOException {
+        Map<String, @Nullable Object> values = new LinkedHashMap<>();
+        Set<String> right = new HashSet<>();
+        page.rows().forEach(row -> values.put(row.key, row.get(index.column(), unfit)));
+        visit(
+                index,
+                vshard,
+                after,
+                page.last(),
+                (key, found) -> {
+                    Object value = values.get(key);
+                    if (value == null) {
+                        differences.found(key, null);
+                    } else if (agree(found, value)) {
+                        right.add(key);
+                    }
+                });
+        for (Map.Entry<String, @Nullable Object> row : values.entrySet()) {
+            if (row.getValue() != null && !right.contains(row.getKey())) {
+                differences.found(row.getKey(), row.getValue());
+            }
+        }
+    }
+}

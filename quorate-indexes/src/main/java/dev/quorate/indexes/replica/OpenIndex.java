@@ -1,0 +1,302 @@
+package dev.quorate.indexes.replica;
+
+import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.tables.LuceneFields;
+import dev.quorate.tables.store.IndexFormat;
+import dev.quorate.tables.store.VerifiedDirectory;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.KeySlot;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.IndexWriterConfig;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.SegmentReader;
+import org.apache.lucene.index.Term;
+import org.apache.lucene.index.TieredMergePolicy;
+import org.apache.lucene.store.Directory;
+import org.apache.lucene.store.NRTCachingDirectory;
+import org.apache.lucene.util.IOUtils;
+import org.jspecify.annotations.Nullable;
+
+/// The Lucene index of one replica, and the steps that bring it up to its rows (ADR 103). One
+/// thread uses it at a time.
+final class OpenIndex implements AutoCloseable {
+    private static final long STEP_BYTES = 8 << 20;
+
+    /// Only a step's changes are buffered, so this bounds each thread and not each group.
+    private static final double BUFFER_MIB =
+            Math.clamp((double) (Runtime.getRuntime().maxMemory() >> 20) / 32, 1, 16);
+
+    /// Small new segments stay in memory until a commit, so that they do not delay the journal's
+    /// fsync.
+    private static final double CACHED_MIB = 0.25;
+
+    /// A merge needs this much more space on the disk.
+    private static final double SEGMENT_MIB_MAX = 512;
+
+    final VerifiedDirectory files;
+    private final Directory directory;
+    private final IndexWriter writer;
+    private final List<ColumnIndex> indexes;
+    private final int stepRows;
+    private final StoredRow.Unfit unfit;
+    private final Map<String, IndexState.Progress> progress = new TreeMap<>();
+
+    /// The fields of values that this program cannot decode, while the next one may.
+    private final Set<String> doubtful = new HashSet<>();
+
+    private DirectoryReader reader;
+    private long position;
+
+    /// The newest entry that any step has read.
+    private long readIndex;
+
+    /// The state of the last commit, and of the one that is prepared, with the entry that it waits
+    /// for.
+    private IndexState committed;
+
+    private @Nullable IndexState prepared;
+    private long preparedIndex;
+
+    private boolean isChanged;
+    private long stepBytes;
+
+    /// Verifies and opens the last commit, and drops the indexes that are not declared any more.
+    OpenIndex(
+            GroupId group,
+            IndexEnvironment environment,
+            List<ColumnIndex> indexes,
+            UnfitValues unfitValues)
+            throws IOException {
+        this.indexes = indexes;
+        stepRows = environment.pace().stepRows();
+        unfit =
+                (row, column, cause) -> {
+                    var _ = unfitValues.add(row, column, cause);
+                    if (column.isEmpty()) {
+                        row.table.indexed().forEach(one -> doubtful.add(row.table.fieldOf(one)));
+                    }
+                };
+        files =
+                new VerifiedDirectory(
+                        environment.open(group), environment.pathOf(group), "the node rebuilds it");
+        directory = new NRTCachingDirectory(files, CACHED_MIB / 2, CACHED_MIB);
+        IndexWriter opened = null;
+        try {
+            files.verifyLastCommit();
+            opened =
+                    new IndexWriter(
+                            directory,
+                            new IndexWriterConfig(LuceneFields.ANALYZER)
+                                    .setCodec(new IndexFormat())
+                                    .setCommitOnClose(false)
+                                    .setRAMBufferSizeMB(BUFFER_MIB)
+                                    .setMergePolicy(
+                                            new TieredMergePolicy()
+                                                    .setMaxMergedSegmentMB(SEGMENT_MIB_MAX))
+                                    .setMergeScheduler(environment.newMergeScheduler())
+                                    .setMaxFullFlushMergeWaitMillis(0));
+            writer = opened;
+            committed = IndexState.decode(writer.getLiveCommitData());
+            position = committed.position();
+            for (Map.Entry<String, IndexState.Progress> stored : committed.progress().entrySet()) {
+                if (indexes.stream().anyMatch(one -> one.field().equals(stored.getKey()))) {
+                    progress.put(stored.getKey(), stored.getValue());
+                } else {
+                    writer.deleteDocuments(new Term(ColumnIndex.INDEX, stored.getKey()));
+                }
+            }
+            reader = DirectoryReader.open(writer);
+        } catch (IOException | RuntimeException failure) {
+            IOUtils.closeWhileHandlingException(opened, directory);
+            throw failure;
+        }
+    }
+
+    DirectoryReader reader() {
+        return reader;
+    }
+
+    IndexState state() {
+        return new IndexState(position, Map.copyOf(progress));
+    }
+
+    /// Compares all indexes with their rows again.
+    void doubtAll() {
+        progress.clear();
+    }
+
+    /// Whether an index is incomplete.
+    boolean isBuilding() {
+        return progress.size() < indexes.size()
+                || progress.values().stream().anyMatch(one -> !one.isReady());
+    }
+
+    /// Indexes some marked keys, and builds a part of an incomplete index.
+    ///
+    /// @param rows no older than those of the last step
+    /// @return whether it has reached these rows
+    boolean step(MarkedRows rows) throws IOException {
+        IndexState before = state();
+        indexes.forEach(index -> progress.put(index.field(), before.of(index, rows.marks())));
+        if (progress.values().stream().allMatch(one -> one.vshards() == 0 && one.after() == null)) {
+            position = rows.marks().next();
+        }
+        readIndex = Math.max(readIndex, rows.frozen().status().index());
+        IndexDocuments documents = new IndexDocuments(reader);
+        followMarks(rows, documents);
+        build(rows, documents);
+        if (isChanged) {
+            isChanged = false;
+            reopen();
+        }
+        return position == rows.marks().next() && !isBuilding();
+    }
+
+    private void reopen() throws IOException {
+        DirectoryReader newer = DirectoryReader.openIfChanged(reader, writer);
+        if (newer != null) {
+            reader.decRef();
+            reader = newer;
+        }
+    }
+
+    private void followMarks(MarkedRows rows, IndexDocuments documents) throws IOException {
+        Set<EntityName> changed = new LinkedHashSet<>();
+        long reached =
+                rows.marks()
+                        .visit(
+                                rows.frozen().view(),
+                                position,
+                                names -> {
+                                    changed.addAll(names);
+                                    return changed.size() < stepRows;
+                                });
+        for (EntityName name : changed) {
+            String key = name.name().toUtf8();
+            StoredRow row = null;
+            boolean isRead = false;
+            for (ColumnIndex index : indexes) {
+                // the build finds later vShards as they are then
+                if (index.table().type().name().equals(name.type())
+                        && name.slot() / KeySlot.PER_VSHARD <= progressOf(index).vshards()) {
+                    row = isRead ? row : new StoredTable(index.table(), rows.frozen()).entity(key);
+                    isRead = true;
+                    Object value = row == null ? null : row.get(index.column(), unfit);
+                    if (!IndexDocuments.agree(documents.find(index, key), value)) {
+                        update(index, key, value);
+                    }
+                }
+            }
+        }
+        position = reached;
+    }
+
+    private IndexState.Progress progressOf(ColumnIndex index) {
+        return Objects.requireNonNull(progress.get(index.field()));
+    }
+
+    private void update(ColumnIndex index, String key, @Nullable Object value) throws IOException {
+        isChanged = true;
+        if (value == null) {
+            writer.deleteDocuments(index.idOf(key));
+        } else {
+            writer.updateDocument(index.idOf(key), index.documentOf(key, value));
+        }
+    }
+
+    /// The indexes of a table that are equally far share each page of rows.
+    private void build(MarkedRows rows, IndexDocuments documents) throws IOException {
+        stepBytes = 0;
+        for (int left = stepRows; left > 0 && stepBytes < STEP_BYTES && isBuilding(); ) {
+            ColumnIndex first =
+                    indexes.stream()
+                            .filter(one -> !progressOf(one).isReady())
+                            .findFirst()
+                            .orElseThrow();
+            IndexState.Progress from = progressOf(first);
+            StoredTable.Page page =
+                    new StoredTable(first.table(), rows.frozen())
+                            .entities(from.vshards(), from.after(), left);
+            for (ColumnIndex index : indexes) {
+                IndexState.Progress own = progressOf(index);
+                if (index.table().table().equals(first.table().table())
+                        && own.vshards() == from.vshards()
+                        && Objects.equals(own.after(), from.after())) {
+                    documents.compare(
+                            index,
+                            from.vshards(),
+                            from.after(),
+                            page,
+                            unfit,
+                            (key, value) -> update(index, key, value));
+                    progress.put(
+                            index.field(),
+                            new IndexState.Progress(
+                                    own.fingerprint(),
+                                    own.vshards() + (page.last() == null ? 1 : 0),
+                                    page.last(),
+                                    own.rows() + page.rows().size()));
+                }
+            }
+            left -= page.rows().size();
+            stepBytes += page.rows().stream().mapToLong(StoredRow::bytes).sum();
+        }
+    }
+
+    /// Whether [#prepareCommit] has something to save.
+    boolean needsCommit() {
+        return prepared == null && !state().equals(committed);
+    }
+
+    /// Writes and syncs all changes so far. Later steps are no part of that commit.
+    void prepareCommit() throws IOException {
+        prepared = state();
+        preparedIndex = readIndex;
+        writer.setLiveCommitData(prepared.encode(doubtful).entrySet());
+        var _ = writer.prepareCommit();
+    }
+
+    /// The entry that must be durable before [#commit]; [Long#MAX_VALUE] if none is prepared.
+    long awaitedIndex() {
+        return prepared == null ? Long.MAX_VALUE : preparedIndex;
+    }
+
+    /// Completes the prepared commit once its rows are durable, so that no stored index is ahead of
+    /// them (rule X4).
+    ///
+    /// @return the position of the commit; 0 if there was none
+    long commit(long durableIndex) throws IOException {
+        if (prepared == null || durableIndex < preparedIndex) {
+            return 0;
+        }
+        var _ = writer.commit();
+        committed = prepared;
+        prepared = null;
+        reopen(); // or it would keep the files of merged segments
+        return committed.position();
+    }
+
+    /// The size of its files, as of the last step.
+    long bytes() throws IOException {
+        long bytes = 0;
+        for (LeafReaderContext segment : reader.leaves()) {
+            bytes += ((SegmentReader) segment.reader()).getSegmentInfo().sizeInBytes();
+        }
+        return bytes;
+    }
+
+    /// Drops what is not committed. Pinned readers stay readable.
+    @Override
+    public void close() {
+        IOUtils.closeWhileHandlingException(reader::decRef, writer::rollback, directory);
+    }
+}

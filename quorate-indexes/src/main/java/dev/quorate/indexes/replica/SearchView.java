@@ -1,0 +1,295 @@
+package dev.quorate.indexes.replica;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.query.Budget;
+import dev.quorate.query.QueryFailure;
+import dev.quorate.query.TableScan;
+import dev.quorate.tables.Column;
+import dev.quorate.tables.ColumnRanges;
+import dev.quorate.tables.Indexed;
+import dev.quorate.tables.LuceneFields;
+import dev.quorate.tables.Table;
+import dev.quorate.tables.Values;
+import dev.quorate.tables.store.DocumentSets;
+import dev.quorate.tables.store.IndexFormat;
+import dev.quorate.types.VShardSet;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.lucene.document.Document;
+import org.apache.lucene.index.BinaryDocValues;
+import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.DocValues;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.IndexWriterConfig;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.MultiReader;
+import org.apache.lucene.index.NoMergePolicy;
+import org.apache.lucene.index.SerialMergeScheduler;
+import org.apache.lucene.store.ByteBuffersDirectory;
+import org.apache.lucene.util.FixedBitSet;
+import org.apache.lucene.util.IOUtils;
+import org.jspecify.annotations.Nullable;
+
+/// The index of one column at exactly the log position of a view (rule X2): the pinned reader
+/// without the documents of changed keys, and an index in memory with their present values.
+/// Thread-safe.
+final class SearchView implements AutoCloseable {
+    /// Bytes on the heap for each byte of an indexed value, roughly.
+    private static final int MEMORY_FACTOR = 2;
+
+    private final IndexedView view;
+    private final ColumnIndex index;
+    private final StoredTable stored;
+    private final UnfitValues unfit;
+    private final IndexReader reader;
+    private final @Nullable DirectoryReader recent;
+
+    /// The documents of changed keys, by the position of their segment.
+    private final Map<Integer, List<Integer>> outdated = new HashMap<>();
+
+    private final Map<Part, FixedBitSet> documents = new ConcurrentHashMap<>();
+
+    private record Part(int segment, VShardSet vshards) {}
+
+    SearchView(
+            IndexedView view,
+            ColumnIndex index,
+            Set<String> changed,
+            UnfitValues unfit,
+            Budget budget)
+            throws IOException {
+        this.view = view;
+        this.index = index;
+        this.unfit = unfit;
+        stored = new StoredTable(index.table(), view.rows.frozen());
+        IndexDocuments pinned = new IndexDocuments(view.pinned.reader());
+        List<Document> fresh = new ArrayList<>();
+        long bytes = 0;
+        for (String key : changed) {
+            budget.check();
+            StoredRow row = stored.entity(key);
+            Object value =
+                    row == null
+                            ? null
+                            : row.get(
+                                    index.column(),
+                                    (one, column, cause) -> {
+                                        var _ = unfit.add(one, column, cause);
+                                    });
+            IndexDocuments.Found found = pinned.find(index, key);
+            if (!IndexDocuments.agree(found, value)) {
+                if (found != null) {
+                    outdated.computeIfAbsent(found.segment().ord, _ -> new ArrayList<>())
+                            .add(found.document());
+                }
+                if (value != null) {
+                    bytes += Values.memoryBytes(value);
+                    reserve(budget, value);
+                    fresh.add(index.documentOf(key, value));
+                }
+            }
+        }
+        budget.report(
+                new TableScan(
+                        index.table().table().name(), index.column().name(), changed.size(), ""));
+        recent = fresh.isEmpty() ? null : inMemory(fresh, budget);
+        budget.release(bytes * (MEMORY_FACTOR - 1));
+        reader =
+                recent == null
+                        ? view.pinned.reader()
+                        : new MultiReader(
+                                new IndexReader[] {view.pinned.reader(), recent},
+                                /* closeSubReaders= */ false);
+    }
+
+    private void reserve(Budget budget, Object value) {
+        if (!budget.tryReserve(MEMORY_FACTOR * Values.memoryBytes(value))) {
+            throw behind(index);
+        }
+    }
+
+    /// The failure of a search that would have to index too much itself.
+    static QueryFailure behind(ColumnIndex index) {
+        return QueryFailure.temporary(
+                Outcome.Code.OVERLOADED,
+                "the index "
+                        + index.name()
+                        + " is far behind the writes: retry later, and see `quorate health`");
+    }
+
+    private static DirectoryReader inMemory(List<Document> fresh, Budget budget)
+            throws IOException {
+        try (IndexWriter writer =
+                new IndexWriter(
+                        new ByteBuffersDirectory(),
+                        new IndexWriterConfig(LuceneFields.ANALYZER)
+                                .setCodec(new IndexFormat())
+                                .setCommitOnClose(false)
+                                .setUseCompoundFile(false)
+                                .setMergePolicy(NoMergePolicy.INSTANCE)
+                                .setMergeScheduler(new SerialMergeScheduler()))) {
+            for (Document document : fresh) {
+                budget.check();
+                writer.addDocument(document);
+            }
+            return DirectoryReader.open(writer);
+        }
+    }
+
+    /// This view for one search, whose rows count in its receipt.
+    Indexed forBudget(Budget budget) {
+        return new Indexed() {
+            private Optional<List<FixedBitSet>> candidates = Optional.empty();
+            private boolean hasLookedUp;
+
+            @Override
+            public IndexReader reader() {
+                return reader;
+            }
+
+            @Override
+            public FixedBitSet documents(LeafReaderContext segment, Table table, VShardSet vshards)
+                    throws IOException {
+                return documentsOf(segment, vshards);
+            }
+
+            @Override
+            public FixedBitSet candidates(
+                    LeafReaderContext segment,
+                    Table table,
+                    VShardSet vshards,
+                    List<ColumnRanges> ranges)
+                    throws IOException {
+                if (!hasLookedUp) {
+                    hasLookedUp = true;
+                    candidates = lookUp(table, vshards, ranges, budget);
+                }
+                if (candidates.isEmpty()) {
+                    return documentsOf(segment, vshards);
+                }
+                FixedBitSet both = candidates.get().get(segment.ord).clone();
+                both.and(documentsOf(segment, vshards));
+                return both;
+            }
+
+            @Override
+            public Documents rows(LeafReaderContext segment, Table table) throws IOException {
+                return new SegmentRows(
+                        DocValues.getBinary(segment.reader(), ColumnIndex.KEY), table, budget);
+            }
+        };
+    }
+
+    private FixedBitSet documentsOf(LeafReaderContext segment, VShardSet vshards)
+            throws IOException {
+        Part part = new Part(segment.ord, vshards);
+        FixedBitSet known = documents.get(part);
+        if (known == null) {
+            known =
+                    (segment.ord < view.pinned.reader().leaves().size()
+                                    ? view.pinned.sets()
+                                    : new DocumentSets())
+                            .documents(segment.reader(), index.field(), vshards);
+            if (outdated.containsKey(segment.ord)) {
+                known = known.clone();
+                outdated.get(segment.ord).forEach(known::clear);
+            }
+            documents.put(part, known);
+        }
+        return known;
+    }
+
+    /// The documents that the index of a filter's column leaves; empty if there is no such index.
+    private Optional<List<FixedBitSet>> lookUp(
+            Table table, VShardSet vshards, List<ColumnRanges> ranges, Budget budget)
+            throws IOException {
+        IndexLookup lookup = IndexLookup.best(view, index.table(), table, ranges, vshards, budget);
+        if (lookup == null || !lookup.vshards().equals(vshards)) {
+            return Optional.empty();
+        }
+        List<FixedBitSet> found =
+                reader.leaves().stream()
+                        .map(one -> new FixedBitSet(one.reader().maxDoc()))
+                        .toList();
+        IndexDocuments all = new IndexDocuments(reader);
+        for (Iterator<String> keys = lookup.keys(budget); keys.hasNext(); ) {
+            budget.check();
+            // the newest segments come first, so a changed key gives its present document
+            IndexDocuments.Found document = all.find(index, keys.next());
+            if (document != null) {
+                found.get(document.segment().ord).set(document.document());
+            }
+        }
+        return Optional.of(found);
+    }
+
+    /// Reads an entity only when one of its columns is needed.
+    private final class SegmentRows implements Indexed.Documents {
+        private final BinaryDocValues keys;
+        private final Table table;
+        private final Budget budget;
+        private final QueryRow row;
+        private int document = -1;
+        private @Nullable String key;
+        private boolean isRead;
+
+        SegmentRows(BinaryDocValues keys, Table table, Budget budget) {
+            this.keys = keys;
+            this.table = table;
+            this.budget = budget;
+            row = new QueryRow(table, unfit, budget);
+        }
+
+        @Override
+        public void moveTo(int next) {
+            if (next != document) {
+                document = next;
+                key = null;
+                isRead = false;
+            }
+        }
+
+        @Override
+        public @Nullable Object get(int column) {
+            if (key == null) {
+                try {
+                    var _ = keys.advanceExact(document);
+                    key = keys.binaryValue().utf8ToString();
+                } catch (IOException failure) {
+                    throw new UncheckedIOException(failure);
+                }
+            }
+            if (table.columns().get(column).name().equals(Column.KEY)) {
+                return key;
+            }
+            if (!isRead) {
+                isRead = true;
+                budget.check();
+                row.moveTo(
+                        Objects.requireNonNull(
+                                stored.entity(key),
+                                "an indexed entity is missing: run `quorate check`"),
+                        index.column().name());
+                budget.report(new TableScan(table.name(), index.column().name(), 1, ""));
+            }
+            return row.get(column);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (recent != null) {
+            IOUtils.closeWhileHandlingException(reader, recent);
+        }
+    }
+}

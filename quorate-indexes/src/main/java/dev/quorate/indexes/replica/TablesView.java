@@ -1,0 +1,214 @@
+package dev.quorate.indexes.replica;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.entities.machine.FrozenEntities;
+import dev.quorate.kv.machine.FrozenRows;
+import dev.quorate.query.Budget;
+import dev.quorate.query.QueryFailure;
+import dev.quorate.tables.Column;
+import dev.quorate.tables.ColumnRanges;
+import dev.quorate.tables.Indexed;
+import dev.quorate.tables.ScanFilter;
+import dev.quorate.tables.Scannable;
+import dev.quorate.tables.Table;
+import dev.quorate.types.VShardSet;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.util.FixedBitSet;
+import org.jspecify.annotations.Nullable;
+
+/// The entities of a group at one moment, also as tables. Thread-safe.
+final class TablesView extends FrozenEntities implements Scannable, Indexed {
+    private final Map<String, TableDefinition> tables;
+    private final UnfitValues unfit;
+    private final ToLongFunction<String> counts;
+
+    /// Null if the replica has no readable index.
+    private final @Nullable IndexedView indexed;
+
+    private final Map<String, SearchView> searches = new ConcurrentHashMap<>();
+
+    /// @param counts of the stored entities, by type
+    TablesView(
+            FrozenEntities entities,
+            Map<String, TableDefinition> tables,
+            UnfitValues unfit,
+            ToLongFunction<String> counts,
+            Function<FrozenRows, @Nullable IndexedView> indexes) {
+        super(entities);
+        this.tables = tables;
+        this.unfit = unfit;
+        this.counts = counts;
+        indexed = indexes.apply(rows());
+    }
+
+    /// An unknown table or column is an error, and never empty (rule X6). During a rollout, another
+    /// replica may know it.
+    private TableDefinition definitionOf(Table asked) {
+        TableDefinition table = tables.get(asked.name());
+        if (table == null) {
+            throw unsupported(
+                    "a node has no table %s, only %s: pass it to Entities.with on every node"
+                            .formatted(asked.name(), new TreeSet<>(tables.keySet())));
+        }
+        List<Column> known = table.tableWithRecords().columns();
+        for (Column column : asked.columns()) {
+            if (!known.contains(column)) {
+                throw unsupported(
+                        "a node has the table %s, without the column %s: declare it on every node"
+                                .formatted(table.table().describe(), column.describe()));
+            }
+        }
+        return table;
+    }
+
+    private static QueryFailure unsupported(String sentence) {
+        return QueryFailure.temporary(Outcome.Code.UNSUPPORTED, sentence);
+    }
+
+    @Override
+    public Cursor scan(Table table, VShardSet vshards, Budget budget) {
+        return scan(table, vshards, ScanFilter.NONE, budget);
+    }
+
+    @Override
+    public Cursor scan(Table table, VShardSet vshards, ScanFilter filter, Budget budget) {
+        return scan(table, vshards, filter, List.of(), budget);
+    }
+
+    @Override
+    public Cursor scan(
+            Table table,
+            VShardSet vshards,
+            ScanFilter filter,
+            List<ColumnRanges> ranges,
+            Budget budget) {
+        StoredTable stored = new StoredTable(definitionOf(table), rows());
+        List<TableCursor.Source> sources = new ArrayList<>();
+        List<String> keys = filter.keys();
+        VShardSet rest = vshards;
+        if (keys != null) {
+            sources.add(TableCursor.byKeys(stored, Column.KEY, keys.iterator(), vshards));
+            rest = VShardSet.NONE;
+        } else if (indexed != null) {
+            try {
+                IndexLookup lookup =
+                        IndexLookup.best(indexed, stored.table(), table, ranges, vshards, budget);
+                if (lookup != null) {
+                    sources.add(
+                            TableCursor.byKeys(
+                                    stored,
+                                    lookup.index().column().name(),
+                                    lookup.keys(budget),
+                                    lookup.vshards()));
+                    rest = vshards.minus(lookup.vshards());
+                }
+            } catch (IOException | QueryFailure failure) {
+                requireDamage(indexed, failure);
+            }
+        }
+        if (!rest.isEmpty()) {
+            sources.add(TableCursor.all(stored, rest));
+        }
+        return new TableCursor(stored, new QueryRow(table, unfit, budget), sources, budget);
+    }
+
+    /// Before its first row, a lookup in a damaged index becomes a scan.
+    private static void requireDamage(IndexedView view, Exception failure) {
+        if (view.pinned.files().damage().isEmpty()) {
+            throw failure instanceof IOException cause
+                    ? new UncheckedIOException(cause)
+                    : (QueryFailure) failure;
+        }
+    }
+
+    /// No rule places entities but their keys.
+    @Override
+    public boolean isPlaced(Table table, VShardSet vshards) {
+        return false;
+    }
+
+    @Override
+    public Indexed forSearch(Table table, Column column, VShardSet vshards, Budget budget)
+            throws IOException {
+        ColumnIndex index = new ColumnIndex(definitionOf(table), column);
+        if (!index.table().indexed().contains(column)) {
+            throw unsupported(
+                    "a node has no index %s, which this search needs: declare the table with indexed(\"%s\") on every node"
+                            .formatted(index.name(), column.name()));
+        }
+        if (indexed == null || !indexed.readyIn(index, vshards).equals(vshards)) {
+            long done = indexed == null ? 0 : indexed.progressOf(index).rows();
+            throw QueryFailure.temporary(
+                    Outcome.Code.CHANGE_UNDER_WAY,
+                    "the index %s is being built, and a replica is at %d %%: retry later, and see `quorate health`"
+                            .formatted(
+                                    index.name(),
+                                    Math.min(
+                                            99,
+                                            100
+                                                    * done
+                                                    / Math.max(
+                                                            1,
+                                                            counts.applyAsLong(
+                                                                    index.table()
+                                                                            .type()
+                                                                            .name())))));
+        }
+        SearchView search = searches.get(index.field());
+        if (search == null) {
+            Set<String> changed = indexed.changedIn(index);
+            if (changed == null) {
+                throw SearchView.behind(index);
+            }
+            // without a lock, since it may yield
+            SearchView own = new SearchView(indexed, index, changed, unfit, budget);
+            search = searches.putIfAbsent(index.field(), own);
+            if (search == null) {
+                search = own;
+            } else {
+                own.close();
+            }
+        }
+        return search.forBudget(budget);
+    }
+
+    private static QueryFailure needsColumn() {
+        return QueryFailure.permanent(
+                Outcome.Code.INVALID,
+                "each column of entities has its own index: call forSearch first");
+    }
+
+    @Override
+    public IndexReader reader() {
+        throw needsColumn();
+    }
+
+    @Override
+    public FixedBitSet documents(LeafReaderContext segment, Table table, VShardSet vshards) {
+        throw needsColumn();
+    }
+
+    @Override
+    public Documents rows(LeafReaderContext segment, Table table) {
+        throw needsColumn();
+    }
+
+    @Override
+    protected void released() {
+        searches.values().forEach(SearchView::close);
+        if (indexed != null) {
+            indexed.close();
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.quorate.indexes.replica;
+
+import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.PrintableText;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/// The latest stored value of each column that queries read as null, in one replica (rule X8). It
+/// is forgotten when its entity is written, or nothing has read it for an hour. Thread-safe.
+final class UnfitValues {
+    private static final long KEPT_NANOS = Duration.ofHours(1).toNanos();
+    private static final int TEXT_LENGTH_MAX = 200;
+
+    private final Map<String, Found> byColumn = new ConcurrentHashMap<>();
+    private final LongSupplier nanos;
+
+    private record Found(EntityName entity, boolean isElement, String text, long nanos) {}
+
+    UnfitValues(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
+
+    /// Records a value, and returns its description.
+    String add(StoredRow row, String column, String cause) {
+        String table = row.table.table().name();
+        String text =
+                "table %s, key %s (%s)".formatted(table, shortened(row.key), shortened(cause));
+        byColumn.put(
+                table + " " + column,
+                new Found(
+                        EntityName.of(row.table.type().name(), row.key),
+                        row.table.collection() != null,
+                        text,
+                        nanos.getAsLong()));
+        return text;
+    }
+
+    private static String shortened(String text) {
+        return PrintableText.line(
+                text.length() > TEXT_LENGTH_MAX ? text.substring(0, TEXT_LENGTH_MAX) + "…" : text);
+    }
+
+    void written(EntityName entity) {
+        if (!byColumn.isEmpty()) {
+            byColumn.values().removeIf(one -> one.entity().equals(entity));
+        }
+    }
+
+    /// The row of an element does not name its entity.
+    void elementWritten(int vshard) {
+        if (!byColumn.isEmpty()) {
+            byColumn.values()
+                    .removeIf(one ->
+                            one.isElement() && one.entity().slot() / KeySlot.PER_VSHARD == vshard);
+        }
+    }
+
+    /// By table and column.
+    Map<String, String> all() {
+        long nowNanos = nanos.getAsLong();
+        byColumn.values().removeIf(one -> nowNanos - one.nanos() > KEPT_NANOS);
+        return byColumn.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().text()));
+    }
+}

@@ -1,6 +1,7 @@
 package dev.quorate.examples;
 
 import static dev.quorate.examples.EntityOperationsIT.command;
+import static dev.quorate.examples.LedgerDisasterIT.quorate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +11,7 @@ import dev.quorate.entity.Entity;
 import dev.quorate.entity.Tasks;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
+import dev.quorate.node.EntityRef;
 import dev.quorate.node.Quorate;
 import dev.quorate.sim.TestCluster;
 import dev.quorate.types.Bytes;
@@ -207,6 +209,44 @@ class OutboxOperationsIT {
             assertThat(jobs).isEmpty();
             assertThat(command(0, node, admin, "outbox", "--resume")).contains("Tasks run again");
             awaitCount(node, "ada", 1);
+        }
+    }
+
+    @Test
+    void afterARecoveryTasksWait() throws Exception {
+        Path survivor;
+        try (TestCluster cluster = TestCluster.start(directory, Shop.ENTITIES)) {
+            survivor = cluster.directory(1);
+            cluster.node(1)
+                    .entity(Shop.STOCK, "apple")
+                    .withDeadline(LIMIT)
+                    .ask(new Shop.Supply(1, 5, ""));
+        }
+
+        quorate(
+                0,
+                "recover",
+                "--dir",
+                survivor,
+                "--machines",
+                Shop.class.getName() + "#ENTITIES",
+                "--class-path",
+                Path.of(Shop.class.getProtectionDomain().getCodeSource().getLocation().toURI()),
+                "--apply",
+                "--lost",
+                "2,3");
+
+        try (PaymentServer payments = new PaymentServer(0);
+                Quorate node = Quorate.startSingle(survivor, Shop.ENTITIES);
+                NodeAdmin admin = EntityOperationsIT.admin(node)) {
+            node.register(Shop.tasks(PaymentServer.client(payments.port())));
+            EntityRef order = node.entity(Shop.ORDER, "o1").withDeadline(LIMIT);
+            order.ask(new Shop.Place("apple", "visa", LIMIT));
+            awaitProblem(node, "Tasks wait for an operator");
+            assertThat(payments.cards).isEmpty();
+
+            command(0, node, admin, "outbox", "--resume");
+            assertThat(order.ask(new Shop.AwaitEnd()).stage()).isEqualTo(Shop.Stage.PAID);
         }
     }
 }

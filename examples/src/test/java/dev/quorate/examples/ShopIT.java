@@ -67,7 +67,9 @@ class ShopIT {
                 nodes.getFirst().execute("stock i%d %d 5".formatted(item, supplied));
             }
             disturb(payments);
-            await().atMost(LIMIT).until(() -> command("outbox").contains("All outboxes are empty"));
+            await().atMost(LIMIT)
+                    .pollInterval(Duration.ofSeconds(2))
+                    .until(() -> command("outbox").contains("All outboxes are empty"));
             audit(payments, (long) supplied * OperatedShop.ITEMS);
         }
     }
@@ -81,6 +83,7 @@ class ShopIT {
         long untilNanos = System.nanoTime() + OUTAGE.toNanos();
         place(2, OUTAGE.dividedBy(2));
         await().atMost(LIMIT)
+                .pollInterval(Duration.ofSeconds(2))
                 .until(() ->
                         System.nanoTime() - untilNanos > 0
                                 && command("outbox").contains("the task Charge threw"));

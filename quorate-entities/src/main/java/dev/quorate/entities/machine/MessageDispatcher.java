@@ -19,15 +19,19 @@ import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Delivers the messages of the groups that this node leads, with one transaction at a time for
 /// each pair of groups (ADR 102). Thread-safe.
@@ -49,13 +53,20 @@ final class MessageDispatcher {
 
     private static final String LATE = "its handler has not returned in time";
     private static final long BUSY = Long.MAX_VALUE;
+    private static final int TICKETS_MIN = 16;
 
     private final OutboxPort port;
     private final Scheduler scheduler;
-    private final Map<GroupPair, Route> routes = new LinkedHashMap<>();
+
+    /// The route whose last delivery has begun first comes first.
+    private final SequencedMap<GroupPair, Route> routes = new LinkedHashMap<>();
 
     /// For the slots of senders, the time until which they rest, or [#BUSY].
     private final Map<Integer, Long> resting = new HashMap<>();
+
+    /// The slots of the running deliveries, except slow ones. Deliveries that wait for each other's
+    /// locks would reach their deadlines together, so they wait here.
+    private final Set<Integer> locked = new HashSet<>();
 
     /// The groups of targets whose last delivery has failed, with the cause once a probe has too.
     private final Map<GroupId, String> suspects = new HashMap<>();
@@ -74,6 +85,10 @@ final class MessageDispatcher {
         final Map<Integer, List<Ticket>> bySlot = new LinkedHashMap<>();
         boolean isBusy;
 
+        /// The tickets of its next delivery. More than it can deliver in time would be locked in
+        /// vain.
+        int ticketsMax = MessageDelivery.MESSAGES_MAX;
+
         Route(GroupPair groups) {
             this.groups = groups;
         }
@@ -83,7 +98,11 @@ final class MessageDispatcher {
         }
     }
 
-    private record Batch(Route route, List<Ticket> tickets, boolean isSlow, long startedNanos) {}
+    private record Batch(Route route, List<Ticket> tickets, boolean isSlow, long startedNanos) {
+        Stream<Integer> lockedSlots() {
+            return isSlow ? Stream.empty() : tickets.stream().flatMap(one -> slotsOf(one).stream());
+        }
+    }
 
     MessageDispatcher(OutboxPort port) {
         this.port = port;
@@ -104,23 +123,25 @@ final class MessageDispatcher {
     void start() {
         List<Runnable> actions = new ArrayList<>(0);
         synchronized (this) {
-            for (Route route : routes.values()) {
+            Set<Integer> reserved = new HashSet<>();
+            for (Route route : List.copyOf(routes.values())) {
                 if (!route.isBusy
                         && !route.bySlot.isEmpty()
                         && !port.isClosed()
                         && port.leads(route.groups.source())) {
-                    plan(route, actions);
+                    plan(route, reserved, actions);
                 }
             }
         }
         actions.forEach(Runnable::run);
     }
 
-    private void plan(Route route, List<Runnable> actions) {
+    /// @param reserved slots for which earlier routes wait
+    private void plan(Route route, Set<Integer> reserved, List<Runnable> actions) {
         String down = suspects.get(route.groups.target());
         if (down == null) {
             parkHung(route, actions);
-            List<Ticket> tickets = take(route);
+            List<Ticket> tickets = take(route, reserved);
             if (!tickets.isEmpty()) {
                 route.isBusy = true;
                 tickets.forEach(one -> resting.put(one.name().slot(), BUSY));
@@ -130,6 +151,8 @@ final class MessageDispatcher {
                                 tickets,
                                 slow.remove(tickets.getFirst().name()) != null,
                                 scheduler.nanos());
+                batch.lockedSlots().forEach(locked::add);
+                routes.putLast(route.groups, route);
                 actions.add(() -> submit(batch));
             }
         } else if (!down.isEmpty()) {
@@ -163,10 +186,15 @@ final class MessageDispatcher {
         }
     }
 
-    /// The oldest tickets whose slots do not rest. A slow queue goes alone, once its last handler
-    /// has ended.
-    private List<Ticket> take(Route route) {
+    private static List<Integer> slotsOf(Ticket ticket) {
+        return List.of(ticket.name().slot(), OutboxLayout.targetOf(ticket.name()).slot());
+    }
+
+    /// The oldest tickets whose slots are free, and do not rest. A slow queue goes alone, once its
+    /// last handler has ended.
+    private List<Ticket> take(Route route, Set<Integer> reserved) {
         List<Ticket> batch = new ArrayList<>();
+        List<Integer> awaited = List.of();
         long nowNanos = scheduler.nanos();
         boolean hasRoom = true;
         for (var slots = route.bySlot.entrySet().iterator(); hasRoom && slots.hasNext(); ) {
@@ -179,17 +207,25 @@ final class MessageDispatcher {
             for (var own = slot.getValue().iterator(); hasRoom && own.hasNext(); ) {
                 Ticket next = own.next();
                 Late late = slow.get(next.name());
+                List<Integer> needed = slotsOf(next);
                 if (next.isObsolete()) {
                     own.remove();
+                } else if (needed.stream()
+                        .anyMatch(one -> locked.contains(one) || reserved.contains(one))) {
+                    awaited = awaited.isEmpty() ? needed : awaited;
                 } else if (late == null || (batch.isEmpty() && !late.run().isRunning())) {
                     own.remove();
                     batch.add(next);
-                    hasRoom = late == null && batch.size() < MessageDelivery.MESSAGES_MAX;
+                    hasRoom = late == null && batch.size() < route.ticketsMax;
                 }
             }
             if (slot.getValue().isEmpty()) {
                 slots.remove();
             }
+        }
+        if (batch.isEmpty()) {
+            // or two busy slots might never be free at once
+            reserved.addAll(awaited);
         }
         return batch;
     }
@@ -235,7 +271,12 @@ final class MessageDispatcher {
                                         failure == null ? 0 : REST_NANOS_MAX,
                                         () -> {
                                             if (failure == null) {
-                                                ended(batch, count);
+                                                ended(
+                                                        batch,
+                                                        count,
+                                                        count < batch.tickets().size()
+                                                                ? count
+                                                                : Integer.MAX_VALUE);
                                             } else {
                                                 failed(batch, runs, failure);
                                             }
@@ -258,8 +299,15 @@ final class MessageDispatcher {
     }
 
     /// @param count the tickets at its start that have ended
-    private void ended(Batch batch, int count) {
+    /// @param enough how many tickets it could have delivered in time
+    private void ended(Batch batch, int count, int enough) {
         synchronized (this) {
+            batch.lockedSlots().forEach(locked::remove);
+            batch.route().ticketsMax =
+                    Math.clamp(
+                            2L * Math.min(enough, batch.route().ticketsMax),
+                            TICKETS_MIN,
+                            MessageDelivery.MESSAGES_MAX);
             long nowNanos = scheduler.nanos();
             long restNanos =
                     Math.min(REST_NANOS_MAX, REST_FACTOR * (nowNanos - batch.startedNanos()));
@@ -299,7 +347,7 @@ final class MessageDispatcher {
                     OutboxLayout.targetOf(batch.tickets().getFirst().name()),
                     1);
         }
-        ended(batch, batch.tickets().size());
+        ended(batch, batch.tickets().size(), 0);
     }
 
     private void park(Ticket ticket) {

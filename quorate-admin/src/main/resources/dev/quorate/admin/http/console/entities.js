@@ -1,7 +1,7 @@
 // The page of an application's entities.
 import {json} from './api.js';
 import {card, heading, table} from './dom.js';
-import {bytes, number} from './format.js';
+import {age, bytes, number} from './format.js';
 
 export async function entitiesPage() {
   const [all, outbox] = await Promise.all([json('v1/entities'), json('v1/outbox')]);
@@ -24,7 +24,7 @@ export async function entitiesPage() {
       table([
         ['Sender', one => `${one.type} ${one.key}`, 'long'],
         ['Item', one => `${one.what} (${one.id})`, 'long'],
-        ['Since', one => one.created],
+        ['Age', one => age(one.created)],
         ['Attempts', one => number(one.attempts)],
         ['Error', one => one.error, 'long'],
       ], outbox.oldest, 'None fails.')),

@@ -1,16 +1,26 @@
 package dev.quorate.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.entities.EntityTester;
 import dev.quorate.entity.Tasks;
 import dev.quorate.examples.Shop.Stage;
 import dev.quorate.kvsim.EntitySimulation;
+import dev.quorate.node.Quorate;
+import dev.quorate.tables.Row;
+import dev.quorate.tables.Tuple;
+import dev.quorate.tables.search.Hit;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ShopTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -81,5 +91,37 @@ class ShopTest {
     @Test
     void eachOrderIsPaidOnceOrUndone() {
         EntitySimulation.of(Shop.ENTITIES, Orders::new).seeds(1, 1).run();
+    }
+
+    @Test
+    @Tag("full")
+    void ordersAndItemsAreFound(@TempDir Path directory) {
+        try (Quorate node =
+                Quorate.startSingle(
+                        directory, Shop.ENTITIES.with(ShopQueries.ORDERS, ShopQueries.ITEMS))) {
+            Function<String, String> shop =
+                    line -> Shop.execute(node, List.of(line.split(" ", -1)));
+            node.register(Shop.tasks(new Orders()));
+            var _ = shop.apply("stock apple 5 3 crisp red apples");
+            var _ = shop.apply("stock cherry 0 9 red cherries");
+            var _ = shop.apply("stock pear 1 2 green pears");
+            var _ = shop.apply("order o1 apple visa");
+            var _ = shop.apply("order o2 apple visa");
+            var _ = shop.apply("order o3 pear declined");
+
+            assertThat(ShopQueries.ordersOf(node.queries(), "visa"))
+                    .extracting(Map.Entry::getKey)
+                    .containsExactly("o1", "o2");
+            assertThat(shop.apply("list")).isEqualTo("[[pear, apple, cherry]]");
+            assertThat(ShopQueries.sales(node.queries()))
+                    .extracting(Row::values)
+                    .containsExactly(Tuple.of("apple", 2L, 6L));
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() ->
+                            assertThat(ShopQueries.search(node.queries(), "red cherry"))
+                                    .extracting(Hit::key)
+                                    .containsExactly("apple"));
+        }
     }
 }

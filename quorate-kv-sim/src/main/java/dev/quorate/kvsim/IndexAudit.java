@@ -36,6 +36,9 @@ final class IndexAudit {
     private static final Table TABLE = IndexedItems.ITEMS.table();
     private static final Column NOTES = TABLE.column("notes");
 
+    private static final int STEP_BYTES = 2_048;
+    private static final int STEP_SCANS_MAX = 8;
+
     private final SimEntities program;
     private final SimIndexFiles files;
     private final Map<NodeId, TableHost> hosts = new TreeMap<>();
@@ -56,9 +59,13 @@ final class IndexAudit {
     }
 
     private List<EntityMachine> machinesOf(NodeId node) {
+        return storesOf(node).stream().map(one -> (EntityMachine) one.machine()).toList();
+    }
+
+    private List<StoreMachine> storesOf(NodeId node) {
         return program.cluster.machines(node).entrySet().stream()
                 .filter(one -> program.cluster.status(node, one.getKey()).isPresent())
-                .map(one -> (EntityMachine) ((StoreMachine) one.getValue()).machine())
+                .map(one -> (StoreMachine) one.getValue())
                 .toList();
     }
 
@@ -196,19 +203,28 @@ final class IndexAudit {
                     return "";
                 });
         for (NodeId node : program.nodes()) {
-            for (EntityMachine machine : machinesOf(node)) {
-                try (StateScan scan = machine.scan()) {
-                    boolean isLast = false;
-                    while (!isLast) {
-                        isLast = scan.next(1 << 20).isLast();
-                    }
-                }
-            }
+            storesOf(node).forEach(this::check);
             List<String> failures = Objects.requireNonNull(hosts.get(node)).report().failures();
             if (failures.stream()
                     .anyMatch(one -> !files.harmed.contains(node) || one.contains("differs"))) {
                 throw program.cluster.unsafe(
                         "the indexes of " + node + " have failed: " + failures);
+            }
+        }
+    }
+
+    /// Rule X1: writes wait for each step, so none may do much more than it is asked to.
+    private void check(StoreMachine store) {
+        try (StateScan scan = store.scan()) {
+            for (boolean isLast = false; !isLast; ) {
+                long before = store.engine().viewScans;
+                isLast = scan.next(STEP_BYTES).isLast();
+                if (store.engine().viewScans - before > STEP_SCANS_MAX) {
+                    throw program.cluster.unsafe(
+                            "one step of a check makes "
+                                    + (store.engine().viewScans - before)
+                                    + " scans");
+                }
             }
         }
     }

@@ -40,7 +40,7 @@ final class IndexedItems {
     static final List<String> WORDS = List.of("red", "green", "blue");
     private static final List<String> KEYS =
             CrossSlotMix.TAGS.stream()
-                    .flatMap(tag -> IntStream.range(0, 4).mapToObj(i -> "{" + tag + "}" + i))
+                    .flatMap(tag -> IntStream.range(0, 4).mapToObj(i -> tag + i))
                     .toList();
 
     record Item(@Nullable String colour, long price, String notes) {}
@@ -197,7 +197,7 @@ final class IndexedItems {
             case 5 ->
                     readOwnWrite(
                             client,
-                            "{" + random.pick(CrossSlotMix.TAGS) + "}own" + ++lastPrice,
+                            random.pick(CrossSlotMix.TAGS) + "own" + ++lastPrice,
                             lastPrice);
             default -> client.ask(ITEM, key, replace);
         }

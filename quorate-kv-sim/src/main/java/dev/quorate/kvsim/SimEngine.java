@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// An engine that keeps, after a crash, any prefix of its writes from the last flush on (rule R25).
 final class SimEngine implements Engine {
+    /// How many scans its views have begun.
+    long viewScans;
+
     private final TreeMap<Bytes, Bytes> rows = new TreeMap<>(RowOrder.UNSIGNED);
 
     /// For each write that is not durable, the values that it replaced.
@@ -147,6 +150,7 @@ final class SimEngine implements Engine {
         return new View() {
             @Override
             public void scan(Bytes from, Bytes to, Visitor visitor) {
+                viewScans++;
                 frozen.scan(from, to, visitor);
             }
 

@@ -5,6 +5,7 @@ import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
 import dev.quorate.node.Transaction;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Values that have at most one owner in the cluster, such as e-mail addresses. Each claimed value
 /// is an entity, which the owner's transaction writes. Immutable.
@@ -90,7 +91,11 @@ public final class Unique {
     }
 
     /// Frees a value, unless another owner has it.
-    public void release(Transaction transaction, String value, String owner) {
-        var _ = transaction.ask(entity, value, new Release(owner));
+    ///
+    /// @param value null if the owner has none
+    public void release(Transaction transaction, @Nullable String value, String owner) {
+        if (value != null) {
+            var _ = transaction.ask(entity, value, new Release(owner));
+        }
     }
 }

@@ -63,13 +63,20 @@ public final class Shapes {
 
     /// A shape in well-known text, such as `POLYGON ((0 0, 1 0, 1 1, 0 0))`.
     public static Geometry parse(String text) {
+        return parse("shape", text);
+    }
+
+    /// Like [#parse(String)].
+    ///
+    /// @param subject names it in errors
+    public static Geometry parse(String subject, String text) {
         Geometry shape;
         try {
             shape = new WKTReader(FACTORY).read(text);
         } catch (ParseException | IllegalArgumentException failure) {
-            throw invalid("shape", String.valueOf(failure.getMessage()));
+            throw invalid(subject, String.valueOf(failure.getMessage()));
         }
-        return normalize("shape", shape);
+        return normalize(subject, shape);
     }
 
     /// Checks a shape, and splits it at the antimeridian. It accepts its own results unchanged.

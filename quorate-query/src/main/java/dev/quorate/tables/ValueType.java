@@ -49,7 +49,8 @@ public enum ValueType {
                 "value",
                 "a "
                         + value.getClass().getSimpleName()
-                        + " is of no column type; store dates and times as numbers");
+                        + " is of no column type; store dates and times as numbers, and compare"
+                        + " those of entities with toEpochMilli(), toMillis() or toEpochDay()");
     }
 
     boolean isInstance(Object value) {

@@ -9,6 +9,7 @@ import dev.quorate.client.QuorateClient;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Task;
 import dev.quorate.entity.TaskHandler;
+import dev.quorate.entity.Unique;
 import dev.quorate.message.Write;
 import dev.quorate.node.EntityRef;
 import dev.quorate.node.Lifecycle;
@@ -100,6 +101,11 @@ class StarterTest {
         @Bean
         TaskHandler<Single> single(Quorate node) {
             return (task, input) -> new Add(node.view().ready() ? 1 : 0);
+        }
+
+        @Bean
+        Unique email() {
+            return Unique.of("email");
         }
 
         @Bean
@@ -260,6 +266,17 @@ class StarterTest {
         return registry.get(name).meters().stream()
                 .mapToDouble(meter -> meter.measure().iterator().next().getValue())
                 .sum();
+    }
+
+    @Test
+    void aUniqueBeanIsHosted() {
+        EntityRef address =
+                NODES.getFirst()
+                        .getBean(Quorate.class)
+                        .entity(NODES.getFirst().getBean(Unique.class).entity(), "a@example.org");
+        address.withDeadline(LIMIT).ask(new Unique.Claim("ada"));
+
+        assertThat(address.ask(new Unique.Owner())).contains("ada");
     }
 
     @Test

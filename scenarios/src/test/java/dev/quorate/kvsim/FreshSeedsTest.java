@@ -92,6 +92,18 @@ class FreshSeedsTest {
                             "failures of results",
                             "failures of tasks",
                             "sleeping clusters"),
+                    new Coverage(
+                            "indexes.*",
+                            "rollbacks",
+                            "own writes",
+                            "queries with an index",
+                            "queries without an index",
+                            "searches of replicas",
+                            "searches that must wait",
+                            "kept commits",
+                            "damaged indexes",
+                            "failed index writes",
+                            "restores"),
                     new Coverage("queries-cuts", "restart within a cut"),
                     new Coverage(
                             "store-expiry",

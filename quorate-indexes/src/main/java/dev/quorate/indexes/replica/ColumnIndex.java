@@ -43,7 +43,11 @@ record ColumnIndex(TableDefinition table, Column column, String field) {
 
     /// What a stored index must have been built with (rule X5).
     String fingerprint(KeyMarks.Frozen marks) {
-        return table.type().version() + " " + marks.ids().get(table.type().name());
+        return table.type().version()
+                + " "
+                + table.initialHash()
+                + " "
+                + marks.ids().get(table.type().name());
     }
 
     /// Whether filters can use it.

@@ -26,6 +26,8 @@ final class ColumnValues {
                     Duration.class,
                     LocalDate.class);
 
+    private static final int SHAPE_DEPTH_MAX = 32;
+
     private ColumnValues() {}
 
     /// Whether a column can hold the components of a class.
@@ -67,7 +69,7 @@ final class ColumnValues {
             return column.accept(
                     switch (component) {
                         case String text when column.type() == ValueType.SHAPE ->
-                                Shapes.parse(text);
+                                shapeOf(column, text);
                         case Instant time -> time.toEpochMilli();
                         case OffsetDateTime time -> time.toInstant().toEpochMilli();
                         case ZonedDateTime time -> time.toInstant().toEpochMilli();
@@ -84,6 +86,23 @@ final class ColumnValues {
                     column.name(),
                     component + " does not fit 64 bits of milliseconds");
         }
+    }
+
+    /// Parsing recurses, so without a limit the result would depend on the thread's stack.
+    private static Object shapeOf(Column column, String text) {
+        int depth = 0;
+        for (int at = 0; at < text.length(); at++) {
+            depth += text.charAt(at) == '(' ? 1 : text.charAt(at) == ')' ? -1 : 0;
+            if (depth > SHAPE_DEPTH_MAX) {
+                throw new InvalidInput(
+                        InvalidInput.Problem.OUT_OF_RANGE,
+                        column.name(),
+                        "the shape has more than "
+                                + SHAPE_DEPTH_MAX
+                                + " levels of parentheses: flatten its collections");
+            }
+        }
+        return Shapes.parse(column.name(), text);
     }
 
     private static float[] floats(double[] vector) {

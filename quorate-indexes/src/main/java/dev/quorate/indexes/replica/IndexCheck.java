@@ -22,6 +22,10 @@ final class IndexCheck implements StateScan {
     /// What a row counts for the rate limit, beside its bytes.
     private static final int ROW_COST = 256;
 
+    /// The same for the seeks of a page, which may be empty. Steps run between the group's writes,
+    /// so all their work must count (rule X1).
+    private static final int PAGE_COST = 2_048;
+
     private final StateScan rows;
     private final IndexedView view;
     private final GroupIndexer indexer;
@@ -74,20 +78,20 @@ final class IndexCheck implements StateScan {
         StoredTable.Page page =
                 new StoredTable(index.table(), view.rows.frozen()).entities(vshard, after, rowsMax);
         List<String> wrong = new ArrayList<>(0);
-        new IndexDocuments(view.pinned.reader())
-                .compare(
-                        index,
-                        vshard,
-                        after,
-                        page,
-                        (_, _, _) -> {},
-                        (key, _) -> {
-                            if (wrong.isEmpty() && !changed.contains(key)) {
-                                wrong.add(key);
-                            }
-                        });
+        IndexDocuments documents = new IndexDocuments(view.pinned.reader());
+        documents.compare(
+                index,
+                vshard,
+                after,
+                page,
+                (_, _, _) -> {},
+                (key, _) -> {
+                    if (wrong.isEmpty() && !changed.contains(key)) {
+                        wrong.add(key);
+                    }
+                });
         after = page.last();
-        vshard += after == null ? 1 : 0;
+        vshard = after == null ? documents.nextUsed(vshard, view.rows.frozen()) : vshard;
         if (!wrong.isEmpty()) {
             repair(
                     GroupIndexer.Repair.COMPARE,
@@ -96,7 +100,7 @@ final class IndexCheck implements StateScan {
                             + " differs from the entity "
                             + PrintableText.line(wrong.getFirst()));
         }
-        return 1 + page.rows().stream().mapToLong(row -> ROW_COST + row.bytes()).sum();
+        return PAGE_COST + page.rows().stream().mapToLong(row -> ROW_COST + row.bytes()).sum();
     }
 
     private void repair(GroupIndexer.Repair kind, String cause) {

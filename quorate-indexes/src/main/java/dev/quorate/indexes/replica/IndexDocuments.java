@@ -1,7 +1,10 @@
 package dev.quorate.indexes.replica;
 
+import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.kv.machine.FrozenRows;
 import dev.quorate.tables.store.RowDocuments;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -114,6 +117,26 @@ final class IndexDocuments {
                 }
             }
         }
+    }
+
+    /// The first vShard after one that has any entity or document; [VShardId#COUNT] for none. Most
+    /// belong to other groups.
+    int nextUsed(int vshard, FrozenRows frozen) throws IOException {
+        int[] next = {VShardId.COUNT};
+        frozen.view()
+                .scan(
+                        frozen.rows().entityFrom(vshard + 1, Bytes.EMPTY),
+                        frozen.rows().entityFrom(VShardId.COUNT, Bytes.EMPTY),
+                        (row, _) -> {
+                            next[0] = Rows.shardOf(row);
+                            return false;
+                        });
+        for (TermsEnum terms : ids) {
+            if (terms.seekCeil(RowDocuments.prefix(vshard + 1)) != TermsEnum.SeekStatus.END) {
+                next[0] = Math.min(next[0], RowDocuments.vshardOf(terms.term()));
+            }
+        }
+        return next[0];
     }
 
     /// Receives a key whose document is wrong.

@@ -226,6 +226,10 @@ final class OpenIndex implements AutoCloseable {
             StoredTable.Page page =
                     new StoredTable(first.table(), rows.frozen())
                             .entities(from.vshards(), from.after(), left);
+            int next =
+                    page.last() == null
+                            ? documents.nextUsed(from.vshards(), rows.frozen())
+                            : from.vshards();
             for (ColumnIndex index : indexes) {
                 IndexState.Progress own = progressOf(index);
                 if (index.table().table().equals(first.table().table())
@@ -242,7 +246,7 @@ final class OpenIndex implements AutoCloseable {
                             index.field(),
                             new IndexState.Progress(
                                     own.fingerprint(),
-                                    own.vshards() + (page.last() == null ? 1 : 0),
+                                    next,
                                     page.last(),
                                     own.rows() + page.rows().size()));
                 }

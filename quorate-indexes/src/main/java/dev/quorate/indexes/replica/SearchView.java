@@ -9,6 +9,7 @@ import dev.quorate.tables.ColumnRanges;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.Table;
+import dev.quorate.tables.ValueType;
 import dev.quorate.tables.Values;
 import dev.quorate.tables.store.DocumentSets;
 import dev.quorate.tables.store.IndexFormat;
@@ -28,9 +29,12 @@ import org.apache.lucene.document.Document;
 import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.DocValues;
+import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
+import org.apache.lucene.index.KnnVectorValues;
+import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.MultiReader;
 import org.apache.lucene.index.NoMergePolicy;
@@ -184,8 +188,7 @@ final class SearchView implements AutoCloseable {
 
             @Override
             public Documents rows(LeafReaderContext segment, Table table) throws IOException {
-                return new SegmentRows(
-                        DocValues.getBinary(segment.reader(), ColumnIndex.KEY), table, budget);
+                return new SegmentRows(segment.reader(), table, budget);
             }
         };
     }
@@ -236,6 +239,8 @@ final class SearchView implements AutoCloseable {
     /// Reads an entity only when one of its columns is needed.
     private final class SegmentRows implements Indexed.Documents {
         private final BinaryDocValues keys;
+        private final @Nullable FloatVectorValues vectors;
+        private final KnnVectorValues.@Nullable DocIndexIterator withVector;
         private final Table table;
         private final Budget budget;
         private final QueryRow row;
@@ -243,8 +248,13 @@ final class SearchView implements AutoCloseable {
         private @Nullable String key;
         private boolean isRead;
 
-        SegmentRows(BinaryDocValues keys, Table table, Budget budget) {
-            this.keys = keys;
+        SegmentRows(LeafReader segment, Table table, Budget budget) throws IOException {
+            keys = DocValues.getBinary(segment, ColumnIndex.KEY);
+            vectors =
+                    index.column().type() == ValueType.VECTOR
+                            ? segment.getFloatVectorValues(index.field())
+                            : null;
+            withVector = vectors == null ? null : vectors.iterator();
             this.table = table;
             this.budget = budget;
             row = new QueryRow(table, unfit, budget);
@@ -261,13 +271,23 @@ final class SearchView implements AutoCloseable {
 
         @Override
         public @Nullable Object get(int column) {
-            if (key == null) {
-                try {
+            try {
+                // a search compares many candidates, and decoding their entities would dominate it
+                if (vectors != null
+                        && withVector != null
+                        && table.columns().get(column).equals(index.column())
+                        && (withVector.docID() < document
+                                        ? withVector.advance(document)
+                                        : withVector.docID())
+                                == document) {
+                    return vectors.vectorValue(withVector.index()).clone();
+                }
+                if (key == null) {
                     var _ = keys.advanceExact(document);
                     key = keys.binaryValue().utf8ToString();
-                } catch (IOException failure) {
-                    throw new UncheckedIOException(failure);
                 }
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
             }
             if (table.columns().get(column).name().equals(Column.KEY)) {
                 return key;

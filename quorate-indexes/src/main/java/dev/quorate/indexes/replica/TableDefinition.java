@@ -11,6 +11,7 @@ import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.ValueType;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Hash64;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,12 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// @param collection null for the values of the entities
 /// @param paths by the names of the declared columns
 /// @param indexed the columns that have an index
+/// @param initialHash of the type's initial value, which entities without a stored value show
 public record TableDefinition(
         EntityType type,
         EntityType.@Nullable Elements collection,
         Table table,
         Map<String, ComponentPath> paths,
-        List<Column> indexed) {
+        List<Column> indexed,
+        long initialHash) {
     /// The column with the stored values.
     public static final String RECORD = "_record";
 
@@ -83,7 +86,8 @@ public record TableDefinition(
                         collection,
                         Table.of(name, columns.toArray(Column[]::new)),
                         Map.copyOf(paths),
-                        List.of());
+                        List.of(),
+                        Hash64.of(type.value().encode(type.initial().get())));
         definition.tableWithRecords().requireStorable();
         return definition;
     }
@@ -108,7 +112,8 @@ public record TableDefinition(
                 paths,
                 Stream.concat(indexed.stream(), names.stream().map(table::column))
                         .distinct()
-                        .toList());
+                        .toList(),
+                initialHash);
     }
 
     /// The same for the type that a node hosts, which may have further handlers.

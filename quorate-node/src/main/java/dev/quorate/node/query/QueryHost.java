@@ -106,8 +106,14 @@ public final class QueryHost {
         if (function == null) {
             throw QueryFailure.permanent(
                     Outcome.Code.UNSUPPORTED,
-                    "%s has no function %s: register it on every node"
-                            .formatted(view().self(), key(named.name(), named.version())));
+                    "%s has no function %s: register it on every node%s"
+                            .formatted(
+                                    view().self(),
+                                    key(named.name(), named.version()),
+                                    named.name().startsWith("quorate.")
+                                            ? "; to query entities, pass their tables to"
+                                                    + " Entities.with"
+                                            : ""));
         }
         return function;
     }

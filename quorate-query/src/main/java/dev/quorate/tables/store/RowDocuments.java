@@ -50,11 +50,13 @@ public final class RowDocuments {
 
     private RowDocuments() {}
 
-    static BytesRef prefix(int vshard) {
+    /// The start of all terms of a vShard.
+    public static BytesRef prefix(int vshard) {
         return new BytesRef(new byte[] {(byte) (vshard >> Byte.SIZE), (byte) vshard});
     }
 
-    static int vshardOf(BytesRef term) {
+    /// The vShard of a term in [#ID] or [#PART].
+    public static int vshardOf(BytesRef term) {
         return (term.bytes[term.offset] & 0xff) << Byte.SIZE | (term.bytes[term.offset + 1] & 0xff);
     }
 

@@ -1,0 +1,116 @@
+package dev.quorate.indexes;
+
+import static dev.quorate.tables.relation.Expr.column;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.entities.Entities;
+import dev.quorate.entities.EntityTester;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.Sorted;
+import dev.quorate.message.Read;
+import dev.quorate.message.Write;
+import dev.quorate.tables.Column;
+import dev.quorate.tables.InvalidInput;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class EntityTableTest {
+    record Address(String city) {}
+
+    record Person(String name, int age, Optional<Address> address, float[] face, String home) {}
+
+    record Become(Person person) implements Write<Void> {}
+
+    record Name() implements Read<String> {}
+
+    private static final Sorted<String, Long> DEBTS = Sorted.of("debts", String.class, Long.class);
+    private static final Entity<Person> PERSON =
+            Entity.of("person", person("", 2, "POINT (0 0)"))
+                    .with(DEBTS)
+                    .onWrite(
+                            Become.class,
+                            (person, become) -> {
+                                person.set(become.person());
+                                return null;
+                            })
+                    .onRead(Name.class, (person, _) -> person.get().name());
+
+    private static Person person(String name, int dimensions, String home) {
+        return new Person(name, 1, Optional.empty(), new float[dimensions], home);
+    }
+
+    @Test
+    void aColumnMustNameAComponentOfItsType() {
+        assertThat(
+                        EntityTable.of(PERSON, Column.string("address.city"), Column.real("age"))
+                                .table()
+                                .columns())
+                .extracting(Column::name)
+                .containsExactly("_key", "address.city", "age");
+        assertThatThrownBy(() -> EntityTable.of(PERSON, Column.string("address.town")))
+                .isInstanceOf(InvalidInput.class)
+                .hasMessageContainingAll("person.address.town", "city");
+        assertThatThrownBy(() -> EntityTable.of(PERSON, Column.integer("name")))
+                .isInstanceOf(InvalidInput.class)
+                .hasMessageContainingAll("person.name", "String");
+    }
+
+    @Test
+    void onlyDeclaredColumnsOfValuesHaveIndexes() {
+        assertThatThrownBy(() -> EntityTable.of(PERSON, Column.string("name")).indexed("age"))
+                .isInstanceOf(InvalidInput.class);
+        assertThatThrownBy(() ->
+                        EntityTable.of(PERSON, DEBTS, Column.integer("value")).indexed("value"))
+                .hasMessageContaining("collections have no indexes");
+    }
+
+    @Test
+    void aTableNeedsItsTypeAndItsCollection() {
+        assertThatThrownBy(
+                        () -> EntityTable.of(PERSON, Sorted.of("loans", String.class, Long.class)))
+                .hasMessageContaining("no such collection");
+        assertThatThrownBy(() -> Entities.of(Entity.of("other", 0L)).with(EntityTable.of(PERSON)))
+                .hasMessageContaining("pass it to Entities.of");
+        assertThatThrownBy(() ->
+                        Entities.of(PERSON).with(EntityTable.of(PERSON), EntityTable.of(PERSON)))
+                .hasMessageContaining("two tables person");
+    }
+
+    /// Rule X8.
+    @Test
+    void aWriteThatDoesNotFitAColumnChangesNothing() {
+        EntityTable<Person> table =
+                EntityTable.of(
+                        PERSON,
+                        Column.string("name"),
+                        Column.vector("face", 2, Column.Search.EUCLIDEAN),
+                        Column.shape("home"));
+        EntityTester<Person> people = EntityTester.of(PERSON, Entities.of(PERSON).with(table));
+        people.ask("ada", new Become(person("Ada", 2, "POINT (1 2)")));
+
+        Map.of(
+                        "face",
+                        person("Eve", 3, "POINT (1 2)"),
+                        "home",
+                        person("Eve", 2, "Oslo"),
+                        "name",
+                        person("e".repeat(40_000), 2, "POINT (1 2)"))
+                .forEach((column, unfit) ->
+                        assertThatThrownBy(() -> people.ask("ada", new Become(unfit)))
+                                .isInstanceOf(EntityException.class)
+                                .hasMessageContainingAll("table person", column));
+
+        for (int depth : List.of(40, 900, 20_000)) {
+            String nested =
+                    "GEOMETRYCOLLECTION (".repeat(depth) + "POINT (1 2)" + ")".repeat(depth);
+            assertThatThrownBy(() -> people.ask("ada", new Become(person("Eve", 2, nested))))
+                    .hasMessageContaining("levels of parentheses");
+        }
+
+        assertThat(people.ask("ada", new Name())).isEqualTo("Ada");
+    }
+}

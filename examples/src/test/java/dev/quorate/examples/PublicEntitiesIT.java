@@ -74,6 +74,7 @@ class PublicEntitiesIT {
 
     record Route(String to) implements Write<Void> {}
 
+    @SuppressWarnings("ArrayRecordComponent") // it is never compared
     record Digit(float[] pixels, String label) implements Write<Void> {}
 
     record Paper(String text) implements Write<Void> {}

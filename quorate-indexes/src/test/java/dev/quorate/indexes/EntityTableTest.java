@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 class EntityTableTest {
     record Address(String city) {}
 
+    @SuppressWarnings("ArrayRecordComponent") // it is never compared
     record Person(String name, int age, Optional<Address> address, float[] face, String home) {}
 
     record Become(Person person) implements Write<Void> {}

@@ -54,6 +54,11 @@ final class IndexAudit {
         hosts.put(node, tables);
     }
 
+    /// Also those that are down.
+    List<NodeId> nodes() {
+        return List.copyOf(hosts.keySet());
+    }
+
     boolean lacksIndexes(NodeId node) {
         return Objects.requireNonNull(hosts.get(node)).report().indexes().size() < 3;
     }
@@ -71,8 +76,9 @@ final class IndexAudit {
 
     /// Opens a view of any replica, and compares it after a while.
     void compareLater() {
-        NodeId node = program.random.pick(List.copyOf(program.nodes()));
-        List<EntityMachine> machines = machinesOf(node);
+        NodeId node = program.random.pick(nodes());
+        List<EntityMachine> machines =
+                program.nodes().contains(node) ? machinesOf(node) : List.of();
         TableHost host = hosts.get(node);
         if (!machines.isEmpty()) {
             FrozenEntities view = program.random.pick(machines).view();

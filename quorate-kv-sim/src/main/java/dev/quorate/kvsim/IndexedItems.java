@@ -156,7 +156,7 @@ final class IndexedItems {
 
     /// Perhaps with a program that marks nothing, or has other indexes, for a while.
     private void restartOne() {
-        NodeId node = random.pick(List.copyOf(program.nodes()));
+        NodeId node = random.pick(audit.nodes());
         if (random.nextBoolean()) {
             Entities other = random.pick(List.of(Entities.of(ITEM), indexing("colour")));
             program.atStart =
@@ -170,7 +170,7 @@ final class IndexedItems {
         }
         program.restart(node, () -> {});
         // a crash of another node may have taken the other program
-        List.copyOf(program.nodes()).stream()
+        audit.nodes().stream()
                 .filter(audit::lacksIndexes)
                 .forEach(other -> program.restart(other, () -> {}));
     }

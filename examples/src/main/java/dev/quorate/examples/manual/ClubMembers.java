@@ -11,7 +11,7 @@ import java.time.LocalDate;
 import java.util.List;
 
 /// The examples of unique values and prefixes in `docs/entities.md`.
-public final class Members {
+public final class ClubMembers {
     record Member(String email) {}
 
     record Visit(LocalDate day, long number) {}
@@ -58,5 +58,5 @@ public final class Members {
                 });
     }
 
-    private Members() {}
+    private ClubMembers() {}
 }

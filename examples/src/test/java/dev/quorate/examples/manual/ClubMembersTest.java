@@ -17,39 +17,39 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class MembersTest {
+class ClubMembersTest {
     @Test
     void aPrefixSelectsTheKeysWithTheSameFirstComponents() {
-        EntityTester<Members.Member> members = EntityTester.of(Members.MEMBER);
+        EntityTester<ClubMembers.Member> members = EntityTester.of(ClubMembers.MEMBER);
         LocalDate day = LocalDate.ofEpochDay(255);
         for (int offset = -1; offset <= 1; offset++) {
             for (long number : List.of(Long.MAX_VALUE, 0L, Long.MIN_VALUE)) {
                 members.ask(
                         "ada",
-                        new Members.Visited(
-                                new Members.Visit(day.plusDays(offset), number),
+                        new ClubMembers.Visited(
+                                new ClubMembers.Visit(day.plusDays(offset), number),
                                 offset + "/" + Long.signum(number)));
             }
         }
 
-        assertThat(members.ask("ada", new Members.PagesOn(day)))
+        assertThat(members.ask("ada", new ClubMembers.PagesOn(day)))
                 .containsExactly("0/-1", "0/0", "0/1");
-        assertThat(members.ask("ada", new Members.PagesOn(day.plusDays(2)))).isEmpty();
+        assertThat(members.ask("ada", new ClubMembers.PagesOn(day.plusDays(2)))).isEmpty();
     }
 
     @Test
     @Tag("full")
     void anAddressHasOneOwnerUntilItIsReleased(@TempDir Path directory) {
-        try (Quorate node = Quorate.startSingle(directory, Members.ENTITIES)) {
+        try (Quorate node = Quorate.startSingle(directory, ClubMembers.ENTITIES)) {
             Function<String, Optional<String>> ownerOf =
-                    email -> node.entity(Members.EMAIL.entity(), email).ask(new Unique.Owner());
+                    email -> node.entity(ClubMembers.EMAIL.entity(), email).ask(new Unique.Owner());
             List<String> winners =
                     IntStream.range(0, 8)
                             .parallel()
                             .mapToObj(i -> "m" + i)
                             .filter(member -> {
                                 try {
-                                    Members.setEmail(node, member, "a@example.org");
+                                    ClubMembers.setEmail(node, member, "a@example.org");
                                     return true;
                                 } catch (Refusal _) {
                                     return false;
@@ -58,13 +58,13 @@ class MembersTest {
                             .toList();
             assertThat(winners).containsExactly(ownerOf.apply("a@example.org").orElseThrow());
 
-            Members.setEmail(node, "other", "b@example.org");
-            assertThatThrownBy(() -> Members.setEmail(node, "other", "a@example.org"))
+            ClubMembers.setEmail(node, "other", "b@example.org");
+            assertThatThrownBy(() -> ClubMembers.setEmail(node, "other", "a@example.org"))
                     .isInstanceOf(Refusal.class);
             assertThat(ownerOf.apply("b@example.org")).contains("other");
 
-            Members.setEmail(node, winners.getFirst(), "c@example.org");
-            Members.setEmail(node, "other", "a@example.org");
+            ClubMembers.setEmail(node, winners.getFirst(), "c@example.org");
+            ClubMembers.setEmail(node, "other", "a@example.org");
             assertThat(ownerOf.apply("a@example.org")).contains("other");
             assertThat(ownerOf.apply("b@example.org")).isEmpty();
         }

@@ -58,6 +58,10 @@ groups:
         expr: max by (job, kind, severity) (quorate_problems{kind=~"builds-differ|handlers-replayed"}) > 0
         for: 6h
         annotations: {summary: "A rolling upgrade is incomplete: run quorate health"}
+      - alert: QuorateIndexNotReady
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"index-building"}) > 0
+        for: 6h
+        annotations: {summary: "An index is still being built: run quorate health"}
       - alert: QuorateNodeNotScraped
         expr: up == 0 and on (job) max_over_time(quorate_ready[1d]) >= 0
         for: 1m

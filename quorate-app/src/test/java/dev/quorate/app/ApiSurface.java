@@ -22,6 +22,7 @@ final class ApiSurface {
                     "client",
                     "entity",
                     "entities",
+                    "indexes",
                     "changes",
                     "lock",
                     "listener",

@@ -67,11 +67,15 @@ class ArchitectureTest {
     private static final Set<String> HIDDEN_SIGNATURES =
             Set.of(
                     "Cluster names node.call.RemoteParts",
+                    "DeclaredTable names entities.machine.TableHost",
+                    "DeclaredTable names entity.EntityType",
                     "Entities names entities.machine.HostedEntities",
                     "Entities names node.call.EntityHost",
                     "Entities names node.call.EntityHost$Unopened",
                     "Entities names node.recovery.StoppedMachines",
                     "Entity names entity.EntityType",
+                    "EntityTable names entities.machine.TableHost",
+                    "EntityTable names entity.EntityType",
                     "KvStateMachines names kv.keyspace.Keyspace",
                     "KvStateMachines names kv.machine.RowHost",
                     "KvStateMachines names kv.machine.RowProgram",
@@ -342,6 +346,8 @@ class ArchitectureTest {
                                     && !VALUE_PACKAGES.contains(named.getPackageName()))
                     .map(named -> ApiSurface.shortName(named.getName()))
                     .filter(name -> !RELEASED_IN_SIGNATURES.contains(name))
+                    // the packages of tables are API as a whole
+                    .filter(name -> !name.startsWith("tables."))
                     .forEach(name -> leaks.add(type.getSimpleName() + " names " + name));
         }
         assertThat(leaks).containsExactlyInAnyOrderElementsOf(HIDDEN_SIGNATURES);
@@ -366,8 +372,8 @@ class ArchitectureTest {
                 .map(directory -> directory.replace('/', '.'))
                 .hasSameElementsAs(expected);
         // these jars have no descriptor
-        expected.removeIf(
-                name -> name.matches("dev\\.quorate\\.(kv|kvsim|entities|app|spring|tables)\\b.*"));
+        expected.removeIf(name ->
+                name.matches("dev\\.quorate\\.(kv|kvsim|entities|indexes|app|spring|tables)\\b.*"));
         assertThat(find("exports (\\S+);", descriptors())).hasSameElementsAs(expected);
     }
 

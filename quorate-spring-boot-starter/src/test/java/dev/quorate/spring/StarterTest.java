@@ -9,11 +9,11 @@ import dev.quorate.client.QuorateClient;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Task;
 import dev.quorate.entity.TaskHandler;
-import dev.quorate.entity.Unique;
 import dev.quorate.message.Write;
 import dev.quorate.node.EntityRef;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.Unique;
 import dev.quorate.transport.ClusterSecret;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -100,7 +100,7 @@ class StarterTest {
         /// It depends on the node, which must not depend on it.
         @Bean
         TaskHandler<Single> single(Quorate node) {
-            return (task, input) -> new Add(node.view().ready() ? 1 : 0);
+            return (task, input) -> new Add(node.ended().isDone() ? 0 : 1);
         }
 
         @Bean
@@ -402,6 +402,7 @@ class StarterTest {
                         .entity(NODES.get(0).getBean(Entity.class), "tasks");
         counter.ask(new AddLater(false));
         counter.ask(new AddLater(true));
-        await().atMost(Duration.ofMinutes(1)).until(() -> counter.ask(new Add(0)) == 3);
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(counter.ask(new Add(0))).isEqualTo(3));
     }
 }

@@ -3,10 +3,10 @@ package dev.quorate.examples.manual;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Sorted;
-import dev.quorate.entity.Unique;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.Unique;
 import java.time.LocalDate;
 import java.util.List;
 

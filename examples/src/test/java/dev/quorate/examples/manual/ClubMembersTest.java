@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.entities.EntityTester;
-import dev.quorate.entity.Unique;
 import dev.quorate.message.Refusal;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.Unique;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.util.List;

@@ -1,9 +1,9 @@
-package dev.quorate.entity;
+package dev.quorate.node;
 
+import dev.quorate.entity.Entity;
 import dev.quorate.message.Read;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
-import dev.quorate.node.Transaction;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

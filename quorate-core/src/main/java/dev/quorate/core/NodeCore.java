@@ -308,6 +308,7 @@ public final class NodeCore {
             case NodeInput.Read read -> accept(null, read.requestId(), Content.of(read));
             case NodeInput.Cancel(long requestId) -> requests.cancelled(null, requestId);
             case NodeInput.NotSent news -> requests.notSent(news);
+            case NodeInput.ClockUnsupported(NodeId peer) -> clocks.unsupported(peer);
             case NodeInput.ChangeMembers change -> operators.changeMembers(change);
             case NodeInput.Transfer transfer -> operators.transfer(transfer);
             case NodeInput.Drain() -> registry.retire();

@@ -38,7 +38,7 @@ public final class PeerOutbox {
     private final Map<NodeId, List<Slot>> peers = new TreeMap<>();
     private long sent;
     private long dropped;
-    private List<NotSent> notSent = new ArrayList<>();
+    private List<NodeInput> notSent = new ArrayList<>();
 
     /// One turn's messages for one lane of one peer.
     private static final class Slot {
@@ -57,6 +57,9 @@ public final class PeerOutbox {
         FrameType type = FrameType.of(message);
         if (type.gate() != null && !supports(send.to(), type)) {
             dropped++;
+            if (type == FrameType.CLOCK_REQUEST && links.features(send.to()) != null) {
+                notSent.add(new NodeInput.ClockUnsupported(send.to()));
+            }
             return;
         }
         int bytes = PeerCodec.encodedBytes(message);
@@ -150,11 +153,11 @@ public final class PeerOutbox {
 
     /// Takes the requests that were not sent since the last call. The core gets them before any
     /// other input: they certainly did not arrive, so it may retry them safely.
-    List<NotSent> takeNotSent() {
+    List<NodeInput> takeNotSent() {
         if (notSent.isEmpty()) {
             return List.of();
         }
-        List<NotSent> taken = notSent;
+        List<NodeInput> taken = notSent;
         notSent = new ArrayList<>();
         return taken;
     }

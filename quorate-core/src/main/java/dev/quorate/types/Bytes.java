@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 
 /// An immutable byte sequence, compared by content.
 public final class Bytes implements Comparable<Bytes> {
@@ -59,6 +60,12 @@ public final class Bytes implements Comparable<Bytes> {
     /// The byte at `position`.
     public byte at(int position) {
         return content[position];
+    }
+
+    /// A copy of the bytes from `from` inclusive to `to` exclusive.
+    public Bytes slice(int from, int to) {
+        Objects.checkFromToIndex(from, to, content.length);
+        return wrap(Arrays.copyOfRange(content, from, to));
     }
 
     /// The eight bytes from `position` on, as a big-endian number.

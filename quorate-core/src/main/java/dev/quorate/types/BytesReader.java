@@ -1,6 +1,5 @@
 package dev.quorate.types;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,29 +8,35 @@ import java.util.List;
 public final class BytesReader {
     private static final int LENGTH_BYTES = 4;
 
-    private final ByteBuffer in;
+    private final Bytes in;
+    private int position;
 
     /// Reads from the first byte on.
     public BytesReader(Bytes source) {
-        this.in = source.asBuffer();
+        this.in = source;
     }
 
     /// An unsigned byte.
     public int u8() {
         need(1);
-        return in.get() & 0xff;
+        return in.at(position++) & 0xff;
     }
 
     /// A 32-bit number.
     public int i32() {
         need(Integer.BYTES);
-        return in.getInt();
+        int value = 0;
+        for (int i = 0; i < Integer.BYTES; i++) {
+            value = (value << 8) | (in.at(position++) & 0xff);
+        }
+        return value;
     }
 
     /// A 64-bit number.
     public long i64() {
         need(Long.BYTES);
-        return in.getLong();
+        position += Long.BYTES;
+        return in.longAt(position - Long.BYTES);
     }
 
     /// A byte in `[0, bound)`.
@@ -39,7 +44,7 @@ public final class BytesReader {
         int value = u8();
         if (value >= bound) {
             throw new MalformedBytes(
-                    "byte " + value + " at " + (in.position() - 1) + " should be below " + bound);
+                    "byte " + value + " at " + (position - 1) + " should be below " + bound);
         }
         return value;
     }
@@ -53,7 +58,7 @@ public final class BytesReader {
     public Bytes bytes() {
         int length = i32();
         need(length);
-        return Bytes.read(in, length);
+        return take(length);
     }
 
     /// A text in UTF-8 after its length; malformed parts become replacement characters.
@@ -76,33 +81,42 @@ public final class BytesReader {
     /// @param itemBytes least size of an item
     public int count(int itemBytes) {
         int count = i32();
-        if (count < 0 || count > in.remaining() / itemBytes) {
-            throw new MalformedBytes(count + " items in " + in.remaining() + " bytes");
+        if (count < 0 || count > remaining() / itemBytes) {
+            throw new MalformedBytes(count + " items in " + remaining() + " bytes");
         }
         return count;
     }
 
     /// All remaining bytes.
     public Bytes rest() {
-        return Bytes.read(in, in.remaining());
+        return take(remaining());
     }
 
     /// Whether anything remains.
     public boolean hasMore() {
-        return in.hasRemaining();
+        return remaining() > 0;
     }
 
     /// Checks that nothing remains.
     public void end() {
-        if (in.hasRemaining()) {
-            throw new MalformedBytes(in.remaining() + " bytes too many");
+        if (remaining() > 0) {
+            throw new MalformedBytes(remaining() + " bytes too many");
         }
     }
 
     private void need(int length) {
-        if (length < 0 || length > in.remaining()) {
+        if (length < 0 || length > remaining()) {
             throw new MalformedBytes(
-                    "need " + length + " bytes at " + in.position() + ", have " + in.remaining());
+                    "need " + length + " bytes at " + position + ", have " + remaining());
         }
+    }
+
+    private int remaining() {
+        return in.length() - position;
+    }
+
+    private Bytes take(int length) {
+        position += length;
+        return in.slice(position - length, position);
     }
 }

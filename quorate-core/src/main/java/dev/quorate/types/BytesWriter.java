@@ -39,7 +39,7 @@ public final class BytesWriter {
     public BytesWriter bytes(Bytes value) {
         i32(value.length());
         reserve(value.length());
-        value.asBuffer().get(content, length, value.length());
+        value.copyTo(content, length);
         length += value.length();
         return this;
     }

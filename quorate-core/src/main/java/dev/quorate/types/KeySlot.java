@@ -18,11 +18,16 @@ public final class KeySlot {
 
     /// The slot of a key, in `[0, COUNT)`.
     public static int of(byte[] key) {
+        return of(Bytes.wrap(key), key.length);
+    }
+
+    /// The slot of the key that consists of the first `length` bytes.
+    public static int of(Bytes key, int length) {
         int start = 0;
-        int end = key.length;
-        int open = indexOf(key, (byte) '{', 0);
+        int end = length;
+        int open = indexOf(key, (byte) '{', 0, length);
         if (open >= 0) {
-            int close = indexOf(key, (byte) '}', open + 1);
+            int close = indexOf(key, (byte) '}', open + 1, length);
             if (close > open + 1) {
                 start = open + 1;
                 end = close;
@@ -30,7 +35,7 @@ public final class KeySlot {
         }
         int crc = 0;
         for (int i = start; i < end; i++) {
-            crc = ((crc << 8) ^ TABLE[((crc >>> 8) ^ key[i]) & 0xff]) & 0xffff;
+            crc = ((crc << 8) ^ TABLE[((crc >>> 8) ^ key.at(i)) & 0xff]) & 0xffff;
         }
         return crc % COUNT;
     }
@@ -45,9 +50,9 @@ public final class KeySlot {
         return new VShardId(slot / PER_VSHARD);
     }
 
-    private static int indexOf(byte[] key, byte wanted, int from) {
-        for (int i = from; i < key.length; i++) {
-            if (key[i] == wanted) {
+    private static int indexOf(Bytes key, byte wanted, int from, int to) {
+        for (int i = from; i < to; i++) {
+            if (key.at(i) == wanted) {
                 return i;
             }
         }

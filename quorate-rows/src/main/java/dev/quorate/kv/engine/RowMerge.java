@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +34,18 @@ public final class RowMerge implements Engine.Visitor {
     /// @param changes gives the present ones, as for [#scan]
     public static RowSource over(
             RowSource engine, Supplier<NavigableMap<Bytes, Optional<Bytes>>> changes) {
+        return over(engine, key -> changes.get().get(key), changes);
+    }
+
+    /// @param changeOf gives one of the changes without their order; null for none
+    static RowSource over(
+            RowSource engine,
+            Function<Bytes, @Nullable Optional<Bytes>> changeOf,
+            Supplier<NavigableMap<Bytes, Optional<Bytes>>> changes) {
         return new RowSource() {
             @Override
             public @Nullable Bytes get(Bytes key) {
-                Optional<Bytes> change = changes.get().get(key);
+                Optional<Bytes> change = changeOf.apply(key);
                 return change == null ? engine.get(key) : change.orElse(null);
             }
 

@@ -2,10 +2,8 @@ package dev.quorate.kv.keyspace;
 
 import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.MalformedBytes;
-import java.nio.ByteBuffer;
 
 /// Names the head row of an entity, or that of the result which it keeps under an idempotency key.
 ///
@@ -38,14 +36,15 @@ public record EntityName(String type, Bytes name) {
     }
 
     private EntityName hidden(String suffix, String rest) {
-        Bytes own = Bytes.utf8(rest);
-        return new EntityName(
-                type + suffix,
-                new BytesWriter()
-                        .raw(name.toByteArray(), name.length())
-                        .u8(SEPARATOR)
-                        .raw(own.toByteArray(), own.length())
-                        .finish());
+        return new EntityName(type + suffix, joined(name, SEPARATOR, Bytes.utf8(rest)));
+    }
+
+    private static Bytes joined(Bytes start, byte separator, Bytes end) {
+        byte[] all = new byte[start.length() + 1 + end.length()];
+        start.copyTo(all, 0);
+        all[start.length()] = separator;
+        end.copyTo(all, start.length() + 1);
+        return Bytes.wrap(all);
     }
 
     /// The name of a row in this entity's outbox.
@@ -67,15 +66,12 @@ public record EntityName(String type, Bytes name) {
 
     /// The rest that [#inOutbox] has got.
     public String rest() {
-        ByteBuffer in = name.asBuffer();
-        in.position(keyLength() + 1);
-        return Bytes.read(in, in.remaining()).toUtf8();
+        return name.slice(keyLength() + 1, name.length()).toUtf8();
     }
 
     /// The entity that has this row in its outbox.
     public EntityName owner() {
-        return new EntityName(
-                type.substring(0, type.indexOf(OUTBOX)), Bytes.read(name.asBuffer(), keyLength()));
+        return new EntityName(type.substring(0, type.indexOf(OUTBOX)), name.slice(0, keyLength()));
     }
 
     /// The name of the kept result of a transaction, in the slot of its idempotency key.
@@ -105,9 +101,7 @@ public record EntityName(String type, Bytes name) {
 
     /// The slot of the key.
     public int slot() {
-        byte[] key = new byte[keyLength()];
-        name.asBuffer().get(key);
-        return KeySlot.of(key);
+        return KeySlot.of(name, keyLength());
     }
 
     private int keyLength() {
@@ -120,21 +114,15 @@ public record EntityName(String type, Bytes name) {
 
     /// The end of a row's name: sorted by type, then by key.
     public Bytes encode() {
-        Bytes start = Bytes.utf8(type);
-        byte[] encoded = new byte[start.length() + 1 + name.length()];
-        start.copyTo(encoded, 0);
-        name.copyTo(encoded, start.length() + 1);
-        return Bytes.wrap(encoded);
+        return joined(Bytes.utf8(type), (byte) 0, name);
     }
 
     /// Decodes what [#encode] wrote.
     public static EntityName decode(Bytes encoded) {
         for (int at = 0; at < encoded.length(); at++) {
             if (encoded.at(at) == 0) {
-                ByteBuffer in = encoded.asBuffer();
-                String type = Bytes.read(in, at).toUtf8();
-                in.get();
-                return new EntityName(type, Bytes.read(in, in.remaining()));
+                return new EntityName(
+                        encoded.slice(0, at).toUtf8(), encoded.slice(at + 1, encoded.length()));
             }
         }
         throw new MalformedBytes("the name of an entity has no type");

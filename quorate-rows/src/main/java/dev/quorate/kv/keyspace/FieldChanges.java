@@ -2,23 +2,20 @@ package dev.quorate.kv.keyspace;
 
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.RemovedRanges;
-import dev.quorate.kv.engine.RowMerge;
-import dev.quorate.kv.engine.RowOrder;
+import dev.quorate.kv.engine.RowChanges;
 import dev.quorate.kv.engine.RowSource;
 import dev.quorate.types.Bytes;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Rows of fields that the present batch has changed, in order, so that a command sees what earlier
 /// ones of the batch have written.
 final class FieldChanges implements RowSource {
-    private final NavigableMap<Bytes, Optional<Bytes>> rows = new TreeMap<>(RowOrder.UNSIGNED);
+    private final RowChanges rows = new RowChanges();
     private final RemovedRanges merged;
 
     FieldChanges(Engine engine) {
-        merged = new RemovedRanges(RowMerge.over(engine, () -> rows));
+        merged = new RemovedRanges(rows.over(engine));
     }
 
     /// Notes a change; null for a removed row.
@@ -34,12 +31,12 @@ final class FieldChanges implements RowSource {
 
     /// Like [#get], for a row that the engine cannot have.
     @Nullable Bytes getUnwritten(Bytes row) {
-        return rows.getOrDefault(row, Optional.empty()).orElse(null);
+        return rows.valueOf(row);
     }
 
     /// Discards the change of a row.
     void forget(Bytes row) {
-        rows.remove(row);
+        rows.forget(row);
         merged.changed(row, /* mayExist= */ true);
     }
 

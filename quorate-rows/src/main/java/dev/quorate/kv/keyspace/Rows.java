@@ -157,8 +157,7 @@ public final class Rows {
 
     /// A row's key without group and generation: the same on every replica.
     public static Bytes suffix(Bytes row) {
-        ByteBuffer in = row.asBuffer().position(GENERATION_BYTES);
-        return Bytes.read(in, in.remaining());
+        return end(row, GENERATION_BYTES);
     }
 
     /// A row's key in this generation.
@@ -345,8 +344,7 @@ public final class Rows {
     }
 
     private static Bytes end(Bytes row, int start) {
-        ByteBuffer in = row.asBuffer().position(start);
-        return Bytes.read(in, in.remaining());
+        return row.slice(start, row.length());
     }
 
     private ByteBuffer begin(byte kind, int moreBytes) {
@@ -362,8 +360,9 @@ public final class Rows {
         key.writeTo(row);
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // this class has allocated it
     private static Bytes finish(ByteBuffer row) {
-        return Bytes.read(row.flip(), row.limit());
+        return row.hasRemaining() ? Bytes.read(row.flip(), row.limit()) : Bytes.wrap(row.array());
     }
 
     /// Row that exists while the last entry is one that has loaded or removed elements of a moving

@@ -35,7 +35,7 @@ final class OutboxBench {
     private static final int GROUPS = 16;
     private static final int SAMPLES = 1_500;
     private static final int OUTSTANDING = 256;
-    private static final int ROUNDS = 9;
+    private static final int ROUNDS = 21;
 
     /// The writes of one round fit into an outbox.
     private static final int WRITES = EntityLimits.OUTBOX_ITEMS * 9 / 10;
@@ -160,7 +160,6 @@ final class OutboxBench {
             free.acquireUninterruptibly();
             calls.add(
                     node.entity(COUNTER, sender)
-                            .withDeadline(LIMIT)
                             .askAsync(new Add(target))
                             .whenComplete((_, _) -> free.release()));
         }

@@ -16,10 +16,12 @@ import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,7 @@ final class Draft implements EntityStore {
     private final @Nullable String growthRefusal;
     private final NavigableMap<Bytes, Optional<Bytes>> changes = new TreeMap<>(RowOrder.UNSIGNED);
     private final Map<Bytes, Bytes> readHeads = new HashMap<>(4);
+    private final Set<Bytes> newHeads = new HashSet<>(4);
     private final List<Change> events = new ArrayList<>(1);
     private int stamps;
 
@@ -58,8 +61,13 @@ final class Draft implements EntityStore {
     RowEffect effect(long expected, Bytes result) {
         List<Bytes> commands = new ArrayList<>(1);
         RowWrites writes = new RowWrites(slot, commands::add);
-        changes.forEach(
-                (row, value) -> writes.changedRow(row, readHeads.get(row), value.orElse(null)));
+        changes.forEach((row, value) -> {
+            if (value.isPresent() && newHeads.contains(row)) {
+                writes.newHead(row, value.get());
+            } else {
+                writes.changedRow(row, readHeads.get(row), value.orElse(null));
+            }
+        });
         events.forEach(event -> writes.report(KeyChanges.Feed.ENTITIES, event));
         writes.flush();
         long lastMicros = micros + Math.max(0, stamps - 1) / CollectionStamps.PER_SLOT;
@@ -81,7 +89,7 @@ final class Draft implements EntityStore {
         Bytes row = rows.entity(name);
         Optional<Bytes> change = changes.get(row);
         Bytes head = change == null ? before.get(row) : change.orElse(null);
-        if (change == null && head != null) {
+        if (change == null && head != null && RowWrites.mayPatch(head)) {
             readHeads.put(row, head);
         }
         return EntityHead.decode(head);
@@ -90,7 +98,11 @@ final class Draft implements EntityStore {
     @Override
     public void replace(EntityName name, EntityHead old, EntityHead next) {
         if (!old.isAbsent() || !next.isAbsent()) {
-            putElement(rows.entity(name), next.isAbsent() ? null : next.encode());
+            Bytes row = rows.entity(name);
+            if (old.isAbsent() && !changes.containsKey(row)) {
+                newHeads.add(row);
+            }
+            putElement(row, next.isAbsent() ? null : next.encode());
         }
     }
 

@@ -330,6 +330,7 @@ final class EntityEvaluator implements EffectEvaluator {
                         rows,
                         bytes);
                 nextMicros = Math.max(nextMicros, effect.revision().micros() + 1);
+                node.rests().wrote(effect.revision().slot());
                 results.add(encoded);
             }
         }

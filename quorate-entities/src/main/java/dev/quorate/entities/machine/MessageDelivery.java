@@ -9,8 +9,12 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.node.transaction.Workspace;
 import dev.quorate.transaction.SlotBytes;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -24,12 +28,19 @@ final class MessageDelivery implements Workspace {
 
     private static final long BYTES_MAX = 16 << 20;
 
+    /// What a run has done.
+    ///
+    /// @param tickets how many of them have ended
+    /// @param backlogs by the slots of the senders that it has reached
+    record Result(int tickets, Map<Integer, SenderRests.Backlog> backlogs) {}
+
     private final Handlers handlers;
     private final DetachedCalls detached;
     private final SlotAccess access;
     private final RowWorkspace copy;
     private final OutboxRows rows;
     private final OutboxWrites writes;
+    private final Map<Integer, SenderRests.Backlog> backlogs = new HashMap<>();
     private int delivered;
 
     // the handler that runs, and its queue
@@ -61,9 +72,7 @@ final class MessageDelivery implements Workspace {
     }
 
     /// Delivers at least one message, and further ones while there is time.
-    ///
-    /// @return how many of the tickets have ended
-    int run(List<Ticket> tickets, BooleanSupplier hasTime) {
+    Result run(List<Ticket> tickets, BooleanSupplier hasTime) {
         BooleanSupplier continues =
                 () ->
                         delivered < MESSAGES_MAX
@@ -77,13 +86,18 @@ final class MessageDelivery implements Workspace {
                 deliver(ticket.name(), continues);
             }
         } while (ended < tickets.size() && continues.getAsBoolean());
-        return ended;
+        return new Result(ended, backlogs);
     }
 
     private void deliver(EntityName name, BooleanSupplier continues) {
         OutboxLayout.Queue queue = OutboxLayout.Queue.in(rows.store().head(name));
         long count = Math.min(queue.size(), MESSAGES_MAX - delivered);
-        if (count > 1 && rows.usage(name.owner()).bytes() <= BYTES_MAX) {
+        OutboxLayout.Usage usage = rows.usage(name.owner());
+        backlogs.merge(
+                name.slot(),
+                SenderRests.Backlog.of(usage),
+                BinaryOperator.maxBy(Comparator.naturalOrder()));
+        if (count > 1 && usage.bytes() <= BYTES_MAX) {
             var _ =
                     access.read(
                             LongStream.range(queue.first(), queue.first() + count)

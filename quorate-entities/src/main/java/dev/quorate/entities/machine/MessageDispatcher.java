@@ -45,11 +45,8 @@ final class MessageDispatcher {
     /// After this time, a transaction begins no further message.
     private static final long BODY_NANOS = 100_000_000;
 
-    /// A sender's slot rests for so many times the duration of its delivery.
-    private static final int REST_FACTOR = 4;
-
-    /// The longest rest of a sender's slot; also the time that a discarded run gets to end.
-    private static final long REST_NANOS_MAX = 100_000_000;
+    /// The time that a discarded run gets to end, and that between two probes.
+    private static final long PAUSE_NANOS = 100_000_000;
 
     private static final String LATE = "its handler has not returned in time";
     private static final long BUSY = Long.MAX_VALUE;
@@ -74,7 +71,8 @@ final class MessageDispatcher {
     /// The queues whose handlers have exceeded the short deadline.
     private final Map<EntityName, Late> slow = new HashMap<>();
 
-    private boolean isWakeUpPlanned;
+    /// The earliest planned call of [#start], or [#BUSY] for none.
+    private long wakeUpNanos = BUSY;
 
     private record Late(MessageDelivery run, long sinceNanos) {}
 
@@ -99,6 +97,10 @@ final class MessageDispatcher {
     }
 
     private record Batch(Route route, List<Ticket> tickets, boolean isSlow, long startedNanos) {
+        List<Integer> senderSlots() {
+            return tickets.stream().map(one -> one.name().slot()).distinct().toList();
+        }
+
         Stream<Integer> lockedSlots() {
             return isSlow ? Stream.empty() : tickets.stream().flatMap(one -> slotsOf(one).stream());
         }
@@ -231,13 +233,13 @@ final class MessageDispatcher {
     }
 
     private void wakeUpAt(long untilNanos, long nowNanos) {
-        if (untilNanos != BUSY && !isWakeUpPlanned) {
-            isWakeUpPlanned = true;
+        if (untilNanos != BUSY && (wakeUpNanos == BUSY || untilNanos - wakeUpNanos < 0)) {
+            wakeUpNanos = untilNanos;
             scheduler.after(
                     untilNanos - nowNanos,
                     () -> {
                         synchronized (this) {
-                            isWakeUpPlanned = false;
+                            wakeUpNanos = wakeUpNanos == untilNanos ? BUSY : wakeUpNanos;
                         }
                         start();
                     });
@@ -252,7 +254,7 @@ final class MessageDispatcher {
                 port.node
                         .runner()
                         .run(
-                                new TransactionJob<MessageDelivery, Integer>(
+                                new TransactionJob<MessageDelivery, MessageDelivery.Result>(
                                         TransactionJob.Mode.ALONE,
                                         batch.tickets().getFirst().name().slot(),
                                         SlotSet.of(
@@ -266,16 +268,16 @@ final class MessageDispatcher {
                                             return body(run, batch.tickets());
                                         },
                                         batch.isSlow() ? SLOW_DEADLINE : DEADLINE))
-                        .whenComplete((count, failure) ->
+                        .whenComplete((result, failure) ->
                                 scheduler.after(
-                                        failure == null ? 0 : REST_NANOS_MAX,
+                                        failure == null ? 0 : PAUSE_NANOS,
                                         () -> {
                                             if (failure == null) {
                                                 ended(
                                                         batch,
-                                                        count,
-                                                        count < batch.tickets().size()
-                                                                ? count
+                                                        result,
+                                                        result.tickets() < batch.tickets().size()
+                                                                ? result.tickets()
                                                                 : Integer.MAX_VALUE);
                                             } else {
                                                 failed(batch, runs, failure);
@@ -283,7 +285,7 @@ final class MessageDispatcher {
                                         }));
     }
 
-    private int body(MessageDelivery run, List<Ticket> tickets) {
+    private MessageDelivery.Result body(MessageDelivery run, List<Ticket> tickets) {
         long untilNanos = scheduler.nanos() + BODY_NANOS;
         try {
             return scheduler.join(
@@ -298,9 +300,8 @@ final class MessageDispatcher {
         }
     }
 
-    /// @param count the tickets at its start that have ended
     /// @param enough how many tickets it could have delivered in time
-    private void ended(Batch batch, int count, int enough) {
+    private void ended(Batch batch, MessageDelivery.Result result, int enough) {
         synchronized (this) {
             batch.lockedSlots().forEach(locked::remove);
             batch.route().ticketsMax =
@@ -309,10 +310,23 @@ final class MessageDispatcher {
                             TICKETS_MIN,
                             MessageDelivery.MESSAGES_MAX);
             long nowNanos = scheduler.nanos();
-            long restNanos =
-                    Math.min(REST_NANOS_MAX, REST_FACTOR * (nowNanos - batch.startedNanos()));
-            batch.tickets().forEach(one -> resting.put(one.name().slot(), nowNanos + restNanos));
-            batch.tickets().subList(count, batch.tickets().size()).forEach(batch.route()::add);
+            for (int slot : batch.senderSlots()) {
+                SenderRests.Backlog backlog =
+                        result.backlogs().getOrDefault(slot, SenderRests.Backlog.SMALL);
+                resting.put(
+                        slot,
+                        nowNanos
+                                + port.shared
+                                        .rests()
+                                        .after(
+                                                slot,
+                                                nowNanos,
+                                                nowNanos - batch.startedNanos(),
+                                                backlog));
+            }
+            batch.tickets()
+                    .subList(result.tickets(), batch.tickets().size())
+                    .forEach(batch.route()::add);
             batch.route().isBusy = false;
         }
         start();
@@ -347,7 +361,7 @@ final class MessageDispatcher {
                     OutboxLayout.targetOf(batch.tickets().getFirst().name()),
                     1);
         }
-        ended(batch, batch.tickets().size(), 0);
+        ended(batch, new MessageDelivery.Result(batch.tickets().size(), Map.of()), 0);
     }
 
     private void park(Ticket ticket) {
@@ -386,7 +400,7 @@ final class MessageDispatcher {
                             }
                             if (!isUp && !port.isClosed()) {
                                 scheduler.after(
-                                        REST_NANOS_MAX, () -> probe(group, target, attempt + 1));
+                                        PAUSE_NANOS, () -> probe(group, target, attempt + 1));
                             }
                             scheduler.after(0, this::start);
                         });

@@ -23,6 +23,7 @@ record NodeHandlers(
         TimerNotes timers,
         TaskCatalog tasks,
         TableHost tables,
+        SenderRests rests,
         AtomicReference<@Nullable BiConsumer<GroupId, List<OutboxIndex.Ticket>>> dispatcher) {
     NodeHandlers(
             Map<String, EntityType> types, Supplier<HandlerContext> context, TableHost tables) {
@@ -33,6 +34,7 @@ record NodeHandlers(
                 new TimerNotes(),
                 new TaskCatalog(),
                 tables,
+                new SenderRests(),
                 new AtomicReference<>());
     }
 

@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of an entity's outbox: their names, and the values of those that hold no [OutboxEntry].
-/// `docs/formats/entities.md` has the table.
+/// `docs/formats/entity.md` has the table.
 final class OutboxLayout {
     static final String QUEUE = "to.";
     static final String MESSAGE = "message.";

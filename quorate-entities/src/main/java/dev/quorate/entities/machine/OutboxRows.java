@@ -22,12 +22,17 @@ record OutboxRows(EntityStore store) {
         store.replace(row, store.head(row), next);
     }
 
-    private void count(EntityName owner, long items, long bytes, int deletions) {
-        Usage old = usage(owner);
-        put(
-                OutboxLayout.usageOf(owner),
+    /// @return the generation before
+    private long count(EntityName owner, long items, long bytes, int deletions) {
+        EntityName row = OutboxLayout.usageOf(owner);
+        EntityHead head = store.head(row);
+        Usage old = Usage.in(head);
+        store.replace(
+                row,
+                head,
                 new Usage(old.items() + items, old.bytes() + bytes, old.generation() + deletions)
                         .head());
+        return old.generation();
     }
 
     /// Whether the items of a call would exceed the limits of their outbox (rule M9).
@@ -40,11 +45,10 @@ record OutboxRows(EntityStore store) {
     /// Stores what a call has sent, and counts its deletions.
     void add(EntityName owner, Outgoing sent, long micros) {
         if (!sent.entries().isEmpty() || sent.deletions() > 0) {
-            long generation = usage(owner).generation();
+            long generation = count(owner, sent.entries().size(), sent.bytes(), sent.deletions());
             for (OutboxEntry one : sent.entries()) {
                 enqueue(owner, one.with(generation + one.generation(), null), micros);
             }
-            count(owner, sent.entries().size(), sent.bytes(), sent.deletions());
         }
     }
 
@@ -81,26 +85,30 @@ record OutboxRows(EntityStore store) {
                         .head(head.isAbsent() ? micros : head.timerMicros()));
     }
 
-    private EntityName rowOfFirst(EntityName item) {
-        return OutboxLayout.isQueue(item)
-                ? OutboxLayout.messageOf(item, Queue.in(store.head(item)).first())
-                : item;
-    }
-
     /// The entry of an item, or the first one of a queue; null if there is none.
     @Nullable OutboxEntry first(EntityName item) {
-        return store.head(item).isAbsent() ? null : OutboxEntry.in(store.head(rowOfFirst(item)));
+        EntityHead head = store.head(item);
+        return OutboxEntry.in(
+                !head.isAbsent() && OutboxLayout.isQueue(item)
+                        ? store.head(OutboxLayout.messageOf(item, Queue.in(head).first()))
+                        : head);
     }
 
-    /// Removes that entry, which must exist. The rest of a queue is due after all older items.
-    void removeFirst(EntityName item, long micros) {
-        OutboxEntry entry = Objects.requireNonNull(first(item));
+    /// Removes an entry that [#first] has returned. The rest of a queue is due after all older
+    /// items.
+    void removeFirst(EntityName item, OutboxEntry entry, long micros) {
+        EntityHead head = store.head(item);
         TimerFailure failure = entry.failure();
-        put(rowOfFirst(item), EntityHead.ABSENT);
         if (OutboxLayout.isQueue(item)) {
-            Queue queue = Queue.in(store.head(item));
+            Queue queue = Queue.in(head);
             failure = queue.failure();
-            put(item, new Queue(queue.first() + 1, queue.next(), null).head(another(item, micros)));
+            put(OutboxLayout.messageOf(item, queue.first()), EntityHead.ABSENT);
+            store.replace(
+                    item,
+                    head,
+                    new Queue(queue.first() + 1, queue.next(), null).head(another(head, micros)));
+        } else {
+            store.replace(item, head, EntityHead.ABSENT);
         }
         if (failure != null) {
             put(OutboxLayout.markOf(item), EntityHead.ABSENT);
@@ -109,10 +117,8 @@ record OutboxRows(EntityStore store) {
     }
 
     /// Only another time ends a ticket.
-    private long another(EntityName item, long micros) {
-        return store.head(item).timerMicros() == micros && micros != Cell.NEVER
-                ? micros + 1
-                : micros;
+    private static long another(EntityHead item, long micros) {
+        return item.timerMicros() == micros && micros != Cell.NEVER ? micros + 1 : micros;
     }
 
     /// Records a failure of a queue or task that exists, and sets its next attempt (rule M6).
@@ -127,7 +133,7 @@ record OutboxRows(EntityStore store) {
                         entry.createdMicros(),
                         micros,
                         cause);
-        long dueMicros = another(item, parks ? Cell.NEVER : failure.retryMicros());
+        long dueMicros = another(store.head(item), parks ? Cell.NEVER : failure.retryMicros());
         put(
                 item,
                 queue == null
@@ -165,7 +171,7 @@ record OutboxRows(EntityStore store) {
         if (item.kind().equals(OutboxLayout.ASIDE)) {
             OutboxEntry entry = Objects.requireNonNull(first(item));
             add(item.owner(), entry.with(usage(item.owner()).generation(), null), micros);
-            removeFirst(item, micros);
+            removeFirst(item, entry, micros);
         } else if (head.timerMicros() > micros) {
             put(item, head.withTimer(micros));
         }

@@ -80,7 +80,7 @@ final class OutboxWrites {
         if (!(result instanceof EntityResult.Value)) {
             return result;
         }
-        rows.removeFirst(item, micros);
+        rows.removeFirst(item, entry, micros);
         return reply(true);
     }
 
@@ -107,7 +107,7 @@ final class OutboxWrites {
         if (result instanceof EntityResult.Failed(EntityException cause)) {
             return cause;
         }
-        rows.removeFirst(queue, micros);
+        rows.removeFirst(queue, first, micros);
         return null;
     }
 

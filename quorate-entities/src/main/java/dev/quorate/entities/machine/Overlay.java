@@ -1,18 +1,15 @@
 package dev.quorate.entities.machine;
 
 import dev.quorate.effect.Revision;
-import dev.quorate.kv.engine.RowMerge;
-import dev.quorate.kv.engine.RowOrder;
+import dev.quorate.kv.engine.RowChanges;
 import dev.quorate.kv.engine.RowSource;
 import dev.quorate.types.Bytes;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /// The effects that a leader has computed and not applied yet, by slot. Later calls run on their
 /// rows, so the writes of one key need not wait for each other's commits.
@@ -24,10 +21,12 @@ final class Overlay {
     private record Effect(
             long revision, Bytes session, Map<Bytes, Optional<Bytes>> rows, long bytes) {}
 
+    /// The rows of applied effects equal the stored ones, so they stay until they are many.
     private static final class Pending {
         final ArrayDeque<Effect> effects = new ArrayDeque<>(2);
-        final Map<Bytes, Long> lastWriters = new HashMap<>(4);
-        final NavigableMap<Bytes, Optional<Bytes>> rows = new TreeMap<>(RowOrder.UNSIGNED);
+        final RowChanges rows = new RowChanges();
+        long bytes;
+        long appliedBytes;
     }
 
     /// The size of the effects.
@@ -49,17 +48,13 @@ final class Overlay {
     /// The rows after the effects of a slot, until the overlay changes.
     RowSource over(RowSource applied, int slot) {
         Pending pending = bySlot.get(slot);
-        return pending == null ? applied : RowMerge.over(applied, () -> pending.rows);
+        return pending == null ? applied : pending.rows.over(applied);
     }
 
     /// The same for any time and thread.
     RowSource copyOver(RowSource applied, int slot) {
         Pending pending = bySlot.get(slot);
-        if (pending == null) {
-            return applied;
-        }
-        NavigableMap<Bytes, Optional<Bytes>> copy = new TreeMap<>(pending.rows);
-        return RowMerge.over(applied, () -> copy);
+        return pending == null ? applied : pending.rows.copy().over(applied);
     }
 
     /// @param session empty unless it is a session write
@@ -69,10 +64,11 @@ final class Overlay {
         long held = size;
         for (Map.Entry<Bytes, Optional<Bytes>> row : rows.entrySet()) {
             pending.rows.put(row.getKey(), row.getValue());
-            pending.lastWriters.put(row.getKey(), revision.micros());
+
             held += row.getValue().map(Bytes::length).orElse(0);
         }
         pending.effects.add(new Effect(revision.micros(), session, rows, held));
+        pending.bytes += held;
         bytes += held;
         if (!session.isEmpty()) {
             sessions.add(session);
@@ -90,10 +86,12 @@ final class Overlay {
                 bySlot.remove(revision.slot());
                 return;
             }
-            for (Bytes row : done.rows().keySet()) {
-                if (pending.lastWriters.remove(row, done.revision())) {
-                    pending.rows.remove(row);
-                }
+            pending.bytes -= done.bytes();
+            pending.appliedBytes += done.bytes();
+            if (pending.appliedBytes > 2 * pending.bytes) {
+                pending.appliedBytes = 0;
+                pending.rows.clear();
+                pending.effects.forEach(effect -> effect.rows().forEach(pending.rows::put));
             }
         }
     }

@@ -114,6 +114,11 @@ public final class EntityRows {
         revisions.changed(name.slot(), entryMicros);
     }
 
+    /// Stores a head that an effect creates.
+    public void create(Bytes row, Bytes value) {
+        replace(Rows.entityOf(row), EntityHead.ABSENT, EntityHead.decode(value), row, value);
+    }
+
     /// Stores an element; null removes it.
     public void putElement(Bytes row, @Nullable Bytes value) {
         keys.change(row, value);

@@ -32,6 +32,7 @@ public final class RowWrites {
     private static final int REPORT = 2;
     private static final int PUT_UNNOTICED = 3;
     private static final int PATCH = 4;
+    private static final int NEW_HEAD = 5;
 
     /// A shorter row is cheaper to repeat than to compare.
     private static final int PATCHED_BYTES_MIN = 1 << 10;
@@ -56,10 +57,21 @@ public final class RowWrites {
         }
     }
 
+    /// Adds the head of an entity that has none, so that replicas need not look for one. Only for a
+    /// [RowEffect], whose revision ensures that.
+    public void newHead(Bytes row, Bytes value) {
+        next(NEW_HEAD).bytes(Rows.suffix(row)).bytes(value);
+    }
+
+    /// Whether [#changedRow] has a use for this present value.
+    public static boolean mayPatch(Bytes old) {
+        return old.length() >= PATCHED_BYTES_MIN;
+    }
+
     /// Adds a row by its difference from the present one. Only for a [RowEffect], whose revision
     /// ensures that.
     public void changedRow(Bytes row, @Nullable Bytes old, @Nullable Bytes value) {
-        if (old == null || value == null || old.length() < PATCHED_BYTES_MIN) {
+        if (old == null || value == null || !mayPatch(old)) {
             row(row, value);
             return;
         }
@@ -138,11 +150,13 @@ public final class RowWrites {
     public static void apply(BytesReader in, Keyspace keys, KeyChanges changes) {
         slotOf(in);
         while (in.hasMore()) {
-            switch (in.below(PATCH + 1)) {
+            switch (in.below(NEW_HEAD + 1)) {
                 case REMOVE -> keys.store(in.bytes(), null);
                 case PUT -> keys.store(in.bytes(), in.bytes());
                 case PUT_UNNOTICED -> keys.storeUnnoticed(in.bytes(), in.bytes());
                 case PATCH -> patch(in, keys);
+                case NEW_HEAD ->
+                        keys.entities().create(keys.rows().withSuffix(in.bytes()), in.bytes());
                 default -> changes.replay(in.choice(FEEDS), in.bytes(), in.bytes());
             }
         }

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 class IndexBuildIT {
     private static final int FEW = 10_000;
     private static final int MANY = Integer.getInteger("index.entities", 50_000);
+    private static final int LAG_ROWS = 200;
+    private static final int BUILD_HEAP_MIB = 48;
     private static final Duration LIMIT = Duration.ofMinutes(15);
 
     @TempDir Path directory;
@@ -44,12 +46,18 @@ class IndexBuildIT {
         nodes.forEach(ExampleProcess::kill);
         ExampleProcess.startAll(nodes);
         first.execute("fill " + FEW + " " + MANY);
+        long heapBefore = Long.parseLong(nodes.get(1).execute("heap"));
         Files.createFile(indexed);
         restart(first);
         first.execute("load " + MANY);
         List<Long> heaps = new ArrayList<>();
-        restart(nodes.get(1));
         restart(nodes.get(2));
+        Path held = Files.createFile(directory.resolve("held"));
+        restart(nodes.get(1));
+        await().atMost(LIMIT).until(() -> nodes.get(1).execute("held").equals("true"));
+        heaps.add(Long.parseLong(nodes.get(1).execute("heap")));
+        awaitWrites();
+        Files.delete(held);
         restart(nodes.get(1));
         await().atMost(LIMIT)
                 .pollInterval(Duration.ofSeconds(2))
@@ -65,10 +73,14 @@ class IndexBuildIT {
                         + " and "
                         + amongMany
                         + "; MiB of heap: "
+                        + heapBefore
+                        + " before, then "
                         + heaps
                         + "; writes: "
                         + first.execute("writes"));
-        assertThat(amongMany).isLessThan(FEW / 10);
+        // a lookup also reads the entities that its index has not reached, whose number varies
+        assertThat(amongMany).isLessThan(2 * amongFew + LAG_ROWS);
+        assertThat(heaps).allMatch(heap -> heap < heapBefore + BUILD_HEAP_MIB);
         assertThat(first.execute("failures")).isEqualTo("[]");
     }
 
@@ -87,15 +99,19 @@ class IndexBuildIT {
         return lookUp()[1].equals("true");
     }
 
+    private void awaitWrites() throws IOException {
+        long due = Long.parseLong(nodes.getFirst().execute("writes")) + 5;
+        await().atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(20))
+                .until(() -> Long.parseLong(nodes.getFirst().execute("writes")) >= due);
+    }
+
     /// The mean of many lookups, with writes between them.
     private long rowsOfALookup() throws IOException {
         await().atMost(LIMIT).until(this::usesIndex);
         long rows = 0;
         for (int i = 0; i < 80; i++) {
-            long due = Long.parseLong(nodes.getFirst().execute("writes")) + 5;
-            await().atMost(LIMIT)
-                    .pollInterval(Duration.ofMillis(20))
-                    .until(() -> Long.parseLong(nodes.getFirst().execute("writes")) >= due);
+            awaitWrites();
             long read = Long.parseLong(lookUp()[2]);
             // the first half lets the indexes catch up with the filling
             rows += i < 40 ? 0 : read;

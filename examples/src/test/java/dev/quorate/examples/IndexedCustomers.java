@@ -30,12 +30,24 @@ import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
 /// A node with many customers and a steady load. It has an index if its directory has the file
-/// `indexed`.
+/// `indexed`. If it also has the file `held`, the build stops in its middle.
 public final class IndexedCustomers {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int OUTSTANDING = 256;
 
-    record Customer(String email, long visits) implements Write<Void> {}
+    /// How many more entities the index may read.
+    private static final AtomicLong INDEXABLE = new AtomicLong(Long.MAX_VALUE);
+
+    record Customer(String email, long visits) implements Write<Void> {
+        Customer {
+            if (Thread.currentThread().getName().startsWith("quorate-indexing")
+                    && INDEXABLE.decrementAndGet() < 0) {
+                while (true) {
+                    LockSupport.park();
+                }
+            }
+        }
+    }
 
     private static final Entity<Customer> CUSTOMER =
             Entity.of("customer", new Customer("", 0))
@@ -58,6 +70,9 @@ public final class IndexedCustomers {
 
     public static void main(String[] args) throws Exception {
         boolean isIndexed = Files.exists(Path.of(args[0], "indexed"));
+        if (Files.exists(Path.of(args[0], "held"))) {
+            INDEXABLE.set(20_000);
+        }
         ExampleNode.run(
                 args,
                 Entities.of(CUSTOMER).with(isIndexed ? CUSTOMERS.indexed("email") : CUSTOMERS),
@@ -70,6 +85,7 @@ public final class IndexedCustomers {
             case "load" -> load(Integer.parseInt(words.get(1)));
             case "writes" -> writes.toString();
             case "failures" -> failures.stream().limit(3).toList().toString();
+            case "held" -> Boolean.toString(INDEXABLE.get() < 0);
             case "lookup" -> lookUp(words.get(1));
             case "building" ->
                     Boolean.toString(

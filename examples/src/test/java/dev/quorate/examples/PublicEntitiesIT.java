@@ -256,13 +256,13 @@ class PublicEntitiesIT {
                 .isEqualTo(1_761);
         assertThat(
                         tests.stream()
-                                .limit(30)
+                                .limit(100)
                                 .filter(one ->
                                         digits.nearest(all, one.pixels(), 10)
                                                 .hits()
                                                 .equals(digits.exact(all, one.pixels(), 10)))
                                 .count())
-                .isGreaterThan(24);
+                .isGreaterThan(90);
 
         Set<String> relevant =
                 lines("text/cranqrel.trec.txt", "\\s+")

@@ -29,6 +29,7 @@ import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.search.DocIdSetIterator;
+import org.jspecify.annotations.Nullable;
 
 /// Compares the indexes of single replicas with scans of the same view, also on followers, and long
 /// after the view was opened.
@@ -105,40 +106,8 @@ final class IndexAudit {
         List<Tuple> rows = rowsOf(table.scan(TABLE, vshards, budget));
         Predicate<Tuple> hasColour = row -> word.equals(row.get(1));
         Predicate<Tuple> hasPrice = row -> row.getLong(2) >= least;
-        require(
-                node,
-                keysOf(rows, hasColour),
-                keysOf(
-                        rowsOf(
-                                table.scan(
-                                        TABLE,
-                                        vshards,
-                                        ScanFilter.NONE,
-                                        List.of(
-                                                new ColumnRanges(
-                                                        1,
-                                                        List.of(
-                                                                new ColumnRanges.Range(
-                                                                        word, word)))),
-                                        budget)),
-                        hasColour));
-        require(
-                node,
-                keysOf(rows, hasPrice),
-                keysOf(
-                        rowsOf(
-                                table.scan(
-                                        TABLE,
-                                        vshards,
-                                        ScanFilter.NONE,
-                                        List.of(
-                                                new ColumnRanges(
-                                                        2,
-                                                        List.of(
-                                                                new ColumnRanges.Range(
-                                                                        least, null)))),
-                                        budget)),
-                        hasPrice));
+        require(node, keysOf(rows, hasColour), keysOf(lookUp(table, 1, word, word), hasColour));
+        require(node, keysOf(rows, hasPrice), keysOf(lookUp(table, 2, least, null), hasPrice));
         try {
             require(
                     node,
@@ -152,6 +121,14 @@ final class IndexAudit {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+    }
+
+    /// The rows that an index gives for a range of a column; others may be among them.
+    private List<Tuple> lookUp(Scannable table, int column, Object from, @Nullable Object to) {
+        ColumnRanges ranges = new ColumnRanges(column, List.of(new ColumnRanges.Range(from, to)));
+        return rowsOf(
+                table.scan(
+                        TABLE, vshards, ScanFilter.NONE, List.of(ranges), new UnlimitedBudget()));
     }
 
     private static List<Tuple> rowsOf(Scannable.Cursor cursor) {

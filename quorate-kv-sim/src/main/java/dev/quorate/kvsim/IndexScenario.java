@@ -8,7 +8,7 @@ import java.util.Map;
 /// handlers must give the same rows, and every index must become ready.
 ///
 /// Rule X1: otherwise a slow index would stop writes. Rule X2: otherwise a lookup would miss an
-/// acknowledged write. Rule X3: otherwise a crash would leave an index behind for ever. Rule X4:
+/// acknowledged write. Rule X3: otherwise a crash would leave writes out of an index. Rule X4:
 /// otherwise an index would have entries that its rows have lost. Rule X5: otherwise an index would
 /// miss the writes during a rollback. Rule X6: otherwise a new index would give partial answers.
 public enum IndexScenario implements CountingScenario {

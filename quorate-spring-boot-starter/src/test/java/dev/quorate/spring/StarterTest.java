@@ -9,11 +9,16 @@ import dev.quorate.client.QuorateClient;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Task;
 import dev.quorate.entity.TaskHandler;
+import dev.quorate.indexes.EntityTable;
 import dev.quorate.message.Write;
 import dev.quorate.node.EntityRef;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.Unique;
+import dev.quorate.tables.Column;
+import dev.quorate.tables.Row;
+import dev.quorate.tables.relation.Expr;
+import dev.quorate.tables.relation.Relation;
 import dev.quorate.transport.ClusterSecret;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -106,6 +111,11 @@ class StarterTest {
         @Bean
         Unique email() {
             return Unique.of("email");
+        }
+
+        @Bean
+        EntityTable<Long> counters(Entity<Long> counter) {
+            return EntityTable.of(counter, Column.integer("value"));
         }
 
         @Bean
@@ -266,6 +276,21 @@ class StarterTest {
         return registry.get(name).meters().stream()
                 .mapToDouble(meter -> meter.measure().iterator().next().getValue())
                 .sum();
+    }
+
+    @Test
+    void aTableBeanIsQueried() {
+        Quorate node = NODES.getFirst().getBean(Quorate.class);
+        node.entity(NODES.getFirst().getBean(Entity.class), "queried")
+                .withDeadline(LIMIT)
+                .ask(new Add(4_711));
+
+        assertThat(
+                        Relation.of(NODES.getFirst().getBean(EntityTable.class).table())
+                                .where(Expr.column("value").eq(4_711))
+                                .list(node.queries().within(LIMIT)))
+                .map(Row::key)
+                .containsExactly("queried");
     }
 
     @Test

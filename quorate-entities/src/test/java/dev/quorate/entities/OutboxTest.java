@@ -269,4 +269,17 @@ class OutboxTest {
         boxes.deliver();
         assertThat(logOf("ada")).hasSize(500);
     }
+
+    @Test
+    void anOutboxThatIsNeverEmptyHasRoomForWhatHasLeftIt() {
+        run("ada", box -> box.start(new Job("stays")));
+        Job large = new Job("x".repeat(1_000_000));
+
+        for (int i = 0; i <= EntityLimits.OUTBOX_BYTES / 1_000_000; i++) {
+            run("ada", box -> box.start(large));
+            boxes.finish(boxes.started().getLast(), new Note("done"));
+        }
+
+        assertThat(boxes.started()).hasSize(1);
+    }
 }

@@ -75,6 +75,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <redis-replicator.version>3.11.0</redis-replicator.version>
     <redisson.version>3.52.0</redisson.version>
     <roaring.version>1.6.30</roaring.version>

@@ -13,6 +13,7 @@ command -v sidekiq >/dev/null || missing+=(ruby-sidekiq)
 command -v node >/dev/null && command -v npm >/dev/null || missing+=(nodejs npm)
 command -v chromium >/dev/null && command -v chromedriver >/dev/null || missing+=(chromium chromium-driver)
 command -v ip >/dev/null && command -v nft >/dev/null || missing+=(iproute2 nftables)
+compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || command -v postgres >/dev/null || missing+=(postgresql)
 command -v cc >/dev/null || missing+=(gcc libc6-dev)
 command -v socat >/dev/null && command -v ps >/dev/null || missing+=(socat procps)
 if [ ${#missing[@]} -gt 0 ]; then

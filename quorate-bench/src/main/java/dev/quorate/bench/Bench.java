@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description =
                 "Measures a cluster of three nodes on this machine, with mTLS and every write"
-                        + " fsynced.")
+                        + " fsynced. `quorate bench bank` compares entities with PostgreSQL.")
 public final class Bench implements Callable<Integer> {
     private static final List<String> PROCESS_PEERS =
             List.of("redis", "redis-chain", "valkey", "etcd");

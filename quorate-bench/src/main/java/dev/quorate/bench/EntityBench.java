@@ -4,9 +4,7 @@ import dev.quorate.admin.files.FileTree;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.bench.EntityLoad.Kind;
 import java.io.Closeable;
-import java.io.File;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -138,18 +136,8 @@ public final class EntityBench {
     }
 
     private static Build start(QuorateBuild build, Path directory) throws IOException {
-        String classPath = System.getProperty("java.class.path");
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(
-                List.of(
-                        "-cp",
-                        build.isCurrent()
-                                ? classPath
-                                : build.benchLibraries() + File.pathSeparator + classPath,
-                        EntityLoad.class.getName(),
-                        Files.createDirectory(directory).toString()));
+        List<String> command =
+                build.java(EntityLoad.class, List.of(Files.createDirectory(directory).toString()));
         Process process =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         return new Build(build.system(), process, new EnumMap<>(Kind.class));

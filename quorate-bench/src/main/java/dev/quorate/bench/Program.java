@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The programs of other projects that benchmarks run, from the `PATH`.
@@ -14,6 +15,7 @@ enum Program {
     REDIS_BENCHMARK("redis-benchmark", "redis-tools", "redis-server"),
     VALKEY_SERVER("valkey-server", "valkey-server", "valkey-server"),
     ETCD("etcd", "etcd-server", "etcd"),
+    POSTGRES("postgres", "postgresql", "postgresql"),
     IP("ip", "iproute2", ""),
     UNSHARE("unshare", "util-linux", ""),
     NSENTER("nsenter", "util-linux", ""),
@@ -35,8 +37,20 @@ enum Program {
     }
 
     boolean isInstalled() {
+        return find().isPresent();
+    }
+
+    private Optional<Path> find() {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, command)));
+                .map(directory -> Path.of(directory, command))
+                .filter(Files::isExecutable)
+                .findFirst();
+    }
+
+    /// Where it is installed; see [#require].
+    Path path() {
+        require();
+        return find().orElseThrow();
     }
 
     /// @throws CommandFailure that says how to install it, if it is missing

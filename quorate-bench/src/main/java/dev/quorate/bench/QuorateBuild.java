@@ -5,6 +5,7 @@ import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.JavaCommand;
 import java.io.File;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,6 +66,22 @@ record QuorateBuild(String system, Path script) {
             String others = System.getenv().getOrDefault("JDK_JAVA_OPTIONS", "");
             command.add("JDK_JAVA_OPTIONS=" + others + " " + options);
         }
+        return command;
+    }
+
+    /// The command that runs a class of the benchmarks on its libraries, with the options of this
+    /// JVM.
+    List<String> java(Class<?> main, List<String> arguments) throws IOException {
+        String classPath = System.getProperty("java.class.path");
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.addAll(
+                List.of(
+                        "-cp",
+                        isCurrent() ? classPath : benchLibraries() + File.pathSeparator + classPath,
+                        main.getName()));
+        command.addAll(arguments);
         return command;
     }
 

@@ -1,0 +1,47 @@
+package dev.quorate.bench.bank;
+
+/// What is measured. A load that is not in [#isSql] runs only on Quorate.
+public enum BankLoad {
+    READ("read", Call.READ, 64),
+    UPDATE("update", Call.UPDATE, 64),
+    UPDATE_ALONE("update", Call.UPDATE, 1),
+    HOT_KEY("update of one hot key", Call.HOT_KEY, 64),
+    TRANSFER("transfer", Call.TRANSFER, 64),
+    TRANSFER_ALONE("transfer", Call.TRANSFER, 1),
+    TPC_B("like TPC-B", Call.TPC_B, 64),
+    TRANSFER_IN_SLOT("transfer within a slot", Call.TRANSFER_IN_SLOT, 64),
+    LOCK_ALONE("lock and unlock", Call.LOCK, 1);
+
+    /// The most threads of a load.
+    public static final int THREADS_MAX = 64;
+
+    public static final int ACCOUNTS = 100_000;
+    public static final int TELLERS = 100;
+    public static final int BRANCHES = 10;
+
+    /// What a thread repeats.
+    public enum Call {
+        READ,
+        UPDATE,
+        HOT_KEY,
+        TRANSFER,
+        TPC_B,
+        TRANSFER_IN_SLOT,
+        LOCK
+    }
+
+    public final String label;
+    public final Call call;
+    public final int threads;
+
+    BankLoad(String label, Call call, int threads) {
+        this.label = label;
+        this.call = call;
+        this.threads = threads;
+    }
+
+    /// Whether a SQL database has a counterpart.
+    public boolean isSql() {
+        return call != Call.TRANSFER_IN_SLOT && call != Call.LOCK;
+    }
+}

@@ -41,7 +41,8 @@ final class CoordinationContext {
     /// Monotonic time since the coordinator was created, so that times compare directly.
     long nanos;
 
-    /// The uncorrected wall clock.
+    /// The wall clock without its backward jumps, which would hide a later suspend from a
+    /// [Validity]. Only its differences have a meaning.
     long wallMicros;
 
     /// Estimate of the present log time.
@@ -59,6 +60,7 @@ final class CoordinationContext {
     private final Consumer<CoordinationEffect> effects;
     private final Map<Long, Consumer<Outcome>> attempts = new TreeMap<>();
     private final Map<RegistryKey, List<RegistryValue>> queues = new TreeMap<>();
+    private long lastWallMicros;
     private long lastAttempt;
     private long lastApplied;
     private long lastAppliedNanos;
@@ -77,8 +79,10 @@ final class CoordinationContext {
             long clusterMicros,
             long laterMicros,
             MetadataView next) {
+        boolean isSetBack = nowWallMicros < lastWallMicros;
+        wallMicros += isSetBack ? (nowNanos - nanos) / 1_000 : nowWallMicros - lastWallMicros;
+        lastWallMicros = nowWallMicros;
         nanos = nowNanos;
-        wallMicros = nowWallMicros;
         if (next.index() > view.index()) {
             view = next;
             queues.clear();

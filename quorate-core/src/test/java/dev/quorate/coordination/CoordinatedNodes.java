@@ -115,6 +115,7 @@ final class CoordinatedNodes {
         Link link = Link.UP;
         boolean isPaused;
         long suspendedMillis;
+        long setBackMicros;
 
         /// The view at which the node stays; null if it is current.
         @Nullable MetadataView frozen;
@@ -131,7 +132,7 @@ final class CoordinatedNodes {
         }
 
         private Moment now() {
-            return new Moment((millis - suspendedMillis) * 1_000_000, micros());
+            return new Moment((millis - suspendedMillis) * 1_000_000, micros() - setBackMicros);
         }
 
         Coordinator coordinator() {

@@ -71,6 +71,18 @@ class RegistrySessionTest {
     }
 
     @Test
+    void aWallClockThatWasSetBackDoesNotHideALaterSuspend() {
+        Started lock = nodes.one.done(LOCK);
+        nodes.one.isolate();
+        nodes.one.setBackMicros = 3_600_000_000L;
+        assertThat(lock.isHeld()).isTrue();
+        nodes.one.isPaused = true;
+        nodes.run(20);
+        nodes.one.suspendedMillis = 20_000;
+        assertThat(lock.isHeld()).isFalse();
+    }
+
+    @Test
     void aLockEndsWithItsValue() {
         Started lock = nodes.one.done(LOCK);
         nodes.apply(

@@ -27,7 +27,8 @@ final class SimClient implements ClientNetwork {
     private final long startMicros;
     private final long driftPpm;
 
-    /// Whether its monotonic clock stands still in a pause. Then the wall clock is never set back.
+    /// Whether its monotonic clock stands still in a pause. Then the wall clock is not set back
+    /// during one, because no clock would show the pause.
     private final boolean suspends;
 
     private long offsetNanos;
@@ -145,8 +146,12 @@ final class SimClient implements ClientNetwork {
 
     void setWallClock() {
         long millis = cluster.random().pick(List.of(2_000L, 20_000L, YEAR_MILLIS));
-        wallOffsetMillis += suspends || cluster.random().nextBoolean() ? millis : -millis;
+        boolean isSetBack = !(suspends && isPaused) && !cluster.random().nextBoolean();
+        wallOffsetMillis += isSetBack ? -millis : millis;
         cluster.event(name + " gets a wall clock that is " + wallOffsetMillis + " ms ahead");
+        if (suspends && isSetBack) {
+            step(_ -> {});
+        }
     }
 
     void crash() {

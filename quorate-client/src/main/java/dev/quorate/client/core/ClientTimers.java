@@ -7,6 +7,7 @@ import java.util.random.RandomGenerator;
 final class ClientTimers {
     private final TreeMap<Timer, Runnable> pending = new TreeMap<>();
     private ClientTime now;
+    private long lastWallMillis;
     private long lastNumber;
 
     /// Identifies a pending action.
@@ -24,6 +25,7 @@ final class ClientTimers {
 
     ClientTimers(ClientTime start) {
         now = start;
+        lastWallMillis = start.wallMillis();
     }
 
     ClientTime now() {
@@ -34,8 +36,16 @@ final class ClientTimers {
         return now.nanos();
     }
 
+    /// Advances to a new reading. Backward jumps of the wall clock are left out, because they would
+    /// hide a later suspend.
     void set(ClientTime time) {
-        now = time;
+        boolean isSetBack = time.wallMillis() < lastWallMillis;
+        long passedMillis =
+                isSetBack
+                        ? (time.nanos() - now.nanos()) / ClientTime.MILLI_NANOS
+                        : time.wallMillis() - lastWallMillis;
+        lastWallMillis = time.wallMillis();
+        now = new ClientTime(time.nanos(), now.wallMillis() + passedMillis);
     }
 
     Timer after(long delayNanos, Runnable action) {

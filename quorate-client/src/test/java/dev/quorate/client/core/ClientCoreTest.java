@@ -277,6 +277,17 @@ class ClientCoreTest {
     }
 
     @Test
+    void aWallClockThatWasSetBackDoesNotHideALaterSuspend() {
+        heldLock();
+        now = new ClientTime(now.nanos(), now.wallMillis() - 3_600_000);
+        pass(3_000);
+        assertThat(events).doesNotContain("lost");
+        now = new ClientTime(now.nanos(), now.wallMillis() + 7_000);
+        pass(10);
+        assertThat(events).endsWith("lost");
+    }
+
+    @Test
     void aRenewalWithoutAReplyIsSentToAnotherNodeAndSkipsTheBatch() {
         heldLock();
         pass(3_000);

@@ -87,8 +87,8 @@
     <jvm.native>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.native>
     <!-- without the second compiler, whose work pays only in tests that compute for minutes -->
     <surefire.args>-Xmx1g -XX:TieredStopAtLevel=1</surefire.args>
-    <!-- for modules whose tests only compute -->
-    <simulation.args>-Xms1g -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</simulation.args>
+    <!-- for modules whose tests only compute; only Linux has the option for huge pages -->
+    <simulation.args>-Xms1g -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</simulation.args>
     <!-- added for the fresh seeds, which compute for minutes in the second tier -->
     <scenarios.args/>
     <!-- a class to document in a jar without API, because public repositories want Javadoc of each -->
@@ -354,7 +354,7 @@
       <properties>
         <tests.tags>full | sized</tests.tags>
         <archives.phase>package</archives.phase>
-        <scenarios.args>-XX:TieredStopAtLevel=4 -XX:ReservedCodeCacheSize=240m</scenarios.args>
+        <scenarios.args>-XX:TieredStopAtLevel=4 -XX:ReservedCodeCacheSize=240m -XX:FreqInlineSize=60 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=600</scenarios.args>
         <service.seeds>20</service.seeds>
         <sim.freshSeeds>15</sim.freshSeeds>
       </properties>
@@ -371,59 +371,17 @@
       <properties><tests.tags>any() | none()</tests.tags></properties>
     </profile>
     <profile>
-      <!-- Error Prone and NullAway, for `./build check` and CI: they triple the time of compiling -->
+      <!-- for `./build check`: Maven only writes the class paths, and tools/Lints.java compiles -->
       <id>lint</id>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+        <maven.test.skip>true</maven.test.skip>
+        <mdep.outputFile>target/lint/classpath</mdep.outputFile>
+      </properties>
       <build>
-        <!-- classes that another build has compiled would not be checked -->
+        <!-- tests may run on the classes of the ordinary build meanwhile -->
         <directory>${project.basedir}/target/lint</directory>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                </compilerArgs>
-                <annotationProcessorPaths>
-                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-                  <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-                </annotationProcessorPaths>
-              </configuration>
-              <executions>
-                <execution>
-                  <id>default-compile</id>
-                  <configuration>
-                    <compilerArgs combine.children="append">
-                      <!-- InvalidBlockTag rejects the standard tag @hidden -->
-                      <arg>-Xplugin:ErrorProne -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-                    </compilerArgs>
-                  </configuration>
-                </execution>
-                <execution>
-                  <!-- no null checks: a null in a test shows itself when the test runs -->
-                  <id>default-testCompile</id>
-                  <configuration>
-                    <compilerArgs combine.children="append">
-                      <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF</arg>
-                    </compilerArgs>
-                  </configuration>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
     <profile>

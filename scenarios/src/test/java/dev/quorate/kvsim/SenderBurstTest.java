@@ -1,0 +1,35 @@
+package dev.quorate.kvsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.sim.SimCluster;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A run of [SenderBurst] takes ten seconds, so it is not among the scenarios of `quorate sim`.
+@Tag("full")
+class SenderBurstTest {
+    private static final class Bursts implements CountingScenario {
+        @Override
+        public String label() {
+            return "messages-burst";
+        }
+
+        @Override
+        public Map<String, Integer> playCounting(SimCluster cluster) {
+            return new SenderBurst(cluster).play();
+        }
+    }
+
+    @Test
+    void aBurstFillsItsOutboxAndAllMessagesArriveInOrder() {
+        assertThat(
+                        LongStream.rangeClosed(1, 4)
+                                .boxed()
+                                .flatMap(
+                                        seed -> new Bursts().run(seed).reached().keySet().stream()))
+                .contains("bursts", "full outboxes");
+    }
+}

@@ -83,7 +83,7 @@ final class MetadataGroup implements Applier, MetadataListener {
         return founded;
     }
 
-    /// Whether the view changed since the last call.
+    /// Whether more than locks has changed in the view since the last call.
     boolean takeChanged() {
         boolean was = changed;
         changed = false;
@@ -210,7 +210,7 @@ final class MetadataGroup implements Applier, MetadataListener {
 
     @Override
     public void changed(MetadataView before, MetadataView after) {
-        changed = true;
+        changed |= !after.differsOnlyInLocksFrom(before);
         founded = after.founded();
         concernsClients |= after.registry().concernsClientsSince(before.registry());
         turn.emit(new NodeEffect.MetadataChanged(before, after));

@@ -137,17 +137,31 @@ public record MetadataView(
         return at(0, Long.MAX_VALUE).equals(other.at(0, Long.MAX_VALUE));
     }
 
+    /// Whether only locks or sessions have changed since an earlier view. These changes are
+    /// frequent, and few parts of a node depend on them. The time depends on the number of changes.
+    ///
+    /// @hidden
+    public boolean differsOnlyInLocksFrom(MetadataView earlier) {
+        return registry.differsOnlyInLocksFrom(earlier.registry)
+                && with(earlier.index, earlier.stampMicros, migrations, earlier.registry)
+                        .equals(earlier);
+    }
+
     /// A copy for a later entry that changed nothing.
     MetadataView at(long nextIndex, long nextStampMicros) {
-        return with(nextIndex, Math.max(stampMicros, nextStampMicros), migrations);
+        return with(nextIndex, Math.max(stampMicros, nextStampMicros), migrations, registry);
     }
 
     /// A copy with other replica moves.
     public MetadataView withMigrations(MigrationStateTable next) {
-        return with(index, stampMicros, next);
+        return with(index, stampMicros, next, registry);
     }
 
-    private MetadataView with(long nextIndex, long nextStampMicros, MigrationStateTable next) {
+    private MetadataView with(
+            long nextIndex,
+            long nextStampMicros,
+            MigrationStateTable next,
+            RegistryTable nextRegistry) {
         return new MetadataView(
                 nextIndex,
                 nextStampMicros,
@@ -165,7 +179,7 @@ public record MetadataView(
                 next,
                 vshardMoves,
                 catalog,
-                registry,
+                nextRegistry,
                 decisions);
     }
 }

@@ -197,6 +197,13 @@ public final class RegistryTable {
         return queues;
     }
 
+    /// Whether something has changed since an earlier table, and only locks or sessions have.
+    boolean differsOnlyInLocksFrom(RegistryTable earlier) {
+        return !equals(earlier)
+                && queuesChangedSince(earlier).stream()
+                        .allMatch(queue -> queue.kind().equals(QueuedClaim.LOCK));
+    }
+
     /// A copy without the session of a node's starts before `incarnation`, and without the values
     /// that they own.
     public RegistryTable withoutBootsBefore(NodeId node, long incarnation) {

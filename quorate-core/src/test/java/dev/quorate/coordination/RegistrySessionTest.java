@@ -11,8 +11,12 @@ import dev.quorate.coordination.CoordinatedNodes.Started;
 import dev.quorate.coordination.CoordinationCall.Close;
 import dev.quorate.coordination.CoordinationCall.Lock;
 import dev.quorate.coordination.CoordinationCall.Scope;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryTable;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -115,5 +119,21 @@ class RegistrySessionTest {
         assertThat(waiting.result).isInstanceOf(InDoubt.class);
         assertThat(nodes.one.start(LOCK, 9).result).isInstanceOf(Refused.class);
         assertThat(nodes.view().registry()).isEqualTo(RegistryTable.EMPTY);
+    }
+
+    @Test
+    void onlyALockIsAChangeOfLocks() {
+        MetadataView first = nodes.view();
+        var _ = nodes.one.done(LOCK);
+        MetadataView locked = nodes.view();
+        assertThat(locked.differsOnlyInLocksFrom(first)).isTrue();
+        assertThat(locked.differsOnlyInLocksFrom(locked)).isFalse();
+
+        nodes.apply(new MetadataEntry.CatalogDdl(Bytes.utf8("a table")));
+        MetadataView withTable = nodes.view();
+        assertThat(withTable.differsOnlyInLocksFrom(first)).isFalse();
+
+        var _ = nodes.one.done(new CoordinationCall.Enlist(QueuedClaim.ELECTION, "e", Bytes.EMPTY));
+        assertThat(nodes.view().differsOnlyInLocksFrom(withTable)).isFalse();
     }
 }

@@ -334,6 +334,10 @@ final class NodeParts {
                 view,
                 traces,
                 after -> {
+                    if (after.differsOnlyInLocksFrom(port.view())) {
+                        port.updateLocks(after);
+                        return;
+                    }
                     peers.update(after);
                     port.update(after);
                     registration.update(after);

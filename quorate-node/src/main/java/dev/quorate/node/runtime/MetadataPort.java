@@ -41,6 +41,10 @@ public final class MetadataPort
     private final ViewTracker tracker;
     private final NodeBoundary boundary;
     private final Object changed = new Object();
+
+    /// Notified of every view; [#changed] is not if only locks have changed.
+    private final Object advanced = new Object();
+
     private volatile MetadataView view = MetadataView.EMPTY;
     private volatile @Nullable RequestGateway gateway;
     private volatile String lostQuorum = "";
@@ -51,7 +55,7 @@ public final class MetadataPort
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private long changes;
-    private boolean isClosed;
+    private volatile boolean isClosed;
     private volatile @Nullable CoordinatorLoop coordinator;
 
     public MetadataPort(ViewTracker tracker, NodeBoundary boundary) {
@@ -83,16 +87,24 @@ public final class MetadataPort
             isClosed = true;
             changed.notifyAll();
         }
+        synchronized (advanced) {
+            advanced.notifyAll();
+        }
     }
 
     /// Replaces the view and wakes waiting threads; does not block.
     public void update(MetadataView next) {
         DiskAlerts alerts = new DiskAlerts(next);
         full = alerts.hasAny() ? alerts : null;
-        synchronized (changed) {
+        updateLocks(next);
+        viewChanged();
+    }
+
+    /// The same for a view in which only locks have changed. It wakes no [Observed].
+    public void updateLocks(MetadataView next) {
+        synchronized (advanced) {
             view = next;
-            changes++;
-            changed.notifyAll();
+            advanced.notifyAll();
         }
         CoordinatorLoop loop = coordinator;
         if (loop != null) {
@@ -256,14 +268,14 @@ public final class MetadataPort
     @Override
     public MetadataView await(long index, Duration limit) {
         long untilNanos = System.nanoTime() + limit.toNanos();
-        synchronized (changed) {
+        synchronized (advanced) {
             while (view.index() < index && !isClosed) {
                 long millis = TimeUnit.NANOSECONDS.toMillis(untilNanos - System.nanoTime());
                 if (millis <= 0) {
                     break;
                 }
                 try {
-                    changed.wait(millis);
+                    advanced.wait(millis);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     break;

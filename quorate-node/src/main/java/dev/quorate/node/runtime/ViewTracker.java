@@ -89,6 +89,10 @@ public final class ViewTracker {
     }
 
     public void metadataChanged(MetadataView after) {
+        if (metadata != null && after.differsOnlyInLocksFrom(metadata)) {
+            metadata = after;
+            return;
+        }
         for (NodeInfo before :
                 metadata == null ? List.<NodeInfo>of() : metadata.topology().nodes()) {
             if (after.topology().node(before.id()) == null) {
@@ -162,10 +166,22 @@ public final class ViewTracker {
 
     /// Publishes a new view if anything has changed.
     ///
-    /// @return whether a new view was published
+    /// @return whether more than locks and the epoch has changed
     public boolean publish() {
         takeTransitions();
         if (!changed) {
+            ClusterView last = view;
+            if (metadata != null && metadata.index() != last.epoch()) {
+                published = metadata;
+                view =
+                        new ClusterView(
+                                cluster,
+                                self,
+                                metadata.index(),
+                                last.nodes(),
+                                last.groups(),
+                                groupOfVShard);
+            }
             return false;
         }
         changed = false;

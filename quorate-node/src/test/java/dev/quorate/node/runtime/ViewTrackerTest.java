@@ -2,10 +2,13 @@ package dev.quorate.node.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataState;
 import dev.quorate.metadata.NodeInfo;
+import dev.quorate.metadata.WireRange;
 import dev.quorate.types.ClusterId;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.util.List;
@@ -56,5 +59,25 @@ class ViewTrackerTest {
 
         view.groupRestored(G1);
         assertThat(view.trouble()).doesNotContain("stopped");
+    }
+
+    @Test
+    void aClientSessionChangesOnlyTheEpoch() {
+        ClusterId cluster = new ClusterId(1, 2);
+        ViewTracker view = new ViewTracker(cluster, new NodeId(1));
+        NodeInfo node =
+                NodeInfo.joining(new NodeId(1), "10.0.0.1:9000", "")
+                        .withWire(new WireRange(ClusterVersion.V1, ClusterVersion.LATEST));
+        MetadataState founded =
+                MetadataState.EMPTY
+                        .apply(1, 1, Founding.batch(cluster, List.of(node), 2, 1))
+                        .state();
+        view.metadataChanged(founded.view());
+        assertThat(view.publish()).isTrue();
+
+        view.metadataChanged(
+                founded.apply(2, 2, new ClientChange.Open("shop", 7, 15_000_000)).state().view());
+        assertThat(view.publish()).isFalse();
+        assertThat(view.view().epoch()).isEqualTo(2);
     }
 }

@@ -1,6 +1,5 @@
 package dev.quorate.session;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -8,18 +7,23 @@ import java.util.TreeSet;
 /// The keys of a [SessionTable] that belong to series of writes: their results, and their fences
 /// (rule C7). A key leaves with its row, so the memory does not depend on deadlines.
 final class SeriesIndex {
-    /// By series; in each one the fences come first, the highest at the front.
-    private static final Comparator<SessionKey> BY_SERIES =
-            Comparator.comparingLong(SessionKey::clientHigh)
-                    .thenComparingLong(SessionKey::clientLow)
-                    .thenComparingLong(SessionKey::sequence)
-                    .thenComparingInt(SessionKey::vShard)
-                    .thenComparingLong(SessionKey::notAfterMicros);
+    private final NavigableSet<SessionKey> bySeries = new TreeSet<>(SeriesIndex::compareSeries);
+    private final NavigableSet<SessionKey> byExpiry = new TreeSet<>(SeriesIndex::compareExpiry);
 
-    private final NavigableSet<SessionKey> bySeries = new TreeSet<>(BY_SERIES);
-    private final NavigableSet<SessionKey> byExpiry =
-            new TreeSet<>(
-                    Comparator.comparingLong(SessionKey::notAfterMicros).thenComparing(BY_SERIES));
+    /// By series; in each one the fences come first, the highest at the front. Every write needs
+    /// dozens of comparisons, and the JIT does not inline a chain of comparators.
+    private static int compareSeries(SessionKey one, SessionKey other) {
+        int order = Long.compare(one.clientHigh(), other.clientHigh());
+        order = order != 0 ? order : Long.compare(one.clientLow(), other.clientLow());
+        order = order != 0 ? order : Long.compare(one.sequence(), other.sequence());
+        order = order != 0 ? order : Integer.compare(one.vShard(), other.vShard());
+        return order != 0 ? order : Long.compare(one.notAfterMicros(), other.notAfterMicros());
+    }
+
+    private static int compareExpiry(SessionKey one, SessionKey other) {
+        int order = Long.compare(one.notAfterMicros(), other.notAfterMicros());
+        return order != 0 ? order : compareSeries(one, other);
+    }
 
     /// Whether a key belongs here.
     static boolean takes(SessionKey key) {

@@ -118,12 +118,22 @@ public final class Quorate implements Cluster, AutoCloseable {
         entities = new EntityClient(this, client, shards.session(), parts.groupZero());
         queries = new Queries(parts.queries(), transactionClient, new QueryOptions());
         BudgetGate budget = new BudgetGate(parts.serviceBudget(), shards, gateway.scheduler());
+        // the replies of entities reach a listener without code of the application, so without a
+        // thread
+        Session ofClients =
+                client.entities() == null
+                        ? entities.session
+                        : new LocalShards(
+                                        parts.gateway(),
+                                        parts.view(),
+                                        parts.loadMeter(),
+                                        parts.transactions())
+                                .session();
         remote =
                 new RemoteParts(
                         this,
                         client,
-                        RemoteParts.Attempts.within(
-                                ResultLimits.of(config), entities.session::attempt),
+                        RemoteParts.Attempts.within(ResultLimits.of(config), ofClients::attempt),
                         budget,
                         parts.groupZero(),
                         Callbacks.VIRTUAL,

@@ -24,6 +24,13 @@ public interface Scheduler {
     /// A random number that is not negative, to identify an operation.
     long randomId();
 
+    /// A random number for the jitter of a backoff; it need not be unique.
+    ///
+    /// @hidden
+    default long jitter() {
+        return randomId() << 1;
+    }
+
     /// Runs an action later, on any thread.
     void after(long delayNanos, Runnable action);
 

@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Applied;
 import dev.quorate.api.Outcome.Unknown;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.node.boundary.HandlerScope;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.session.SessionKey;
 import dev.quorate.session.WriteAttempts;
@@ -130,6 +131,7 @@ public final class Session {
 
     private CompletableFuture<Outcome> send(
             SessionKey key, VShardId vshard, Bytes command, Duration limit, boolean isShared) {
+        HandlerScope.requireOutside(); // before the write is registered for retries
         Write write =
                 new Write(
                         vshard,
@@ -218,7 +220,7 @@ public final class Session {
             if (result instanceof Applied applied) {
                 seenMicros.accumulateAndGet(applied.stampMicros(), Math::max);
             }
-            attempts.answered(scheduler.nanos(), result, () -> scheduler.randomId() << 1);
+            attempts.answered(scheduler.nanos(), result, scheduler::jitter);
         }
 
         /// Cancels the attempts that are still open.

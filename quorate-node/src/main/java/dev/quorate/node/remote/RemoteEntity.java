@@ -56,7 +56,8 @@ final class RemoteEntity implements RemoteTarget {
     }
 
     RemoteEntity(Cluster cluster, ClientNode node, EntityType type) {
-        this.cluster = cluster;
+        // replies stay JSON, so no code of the application runs on the reactor
+        this.cluster = cluster.completingOn(Runnable::run);
         this.node = node;
         entity = Entity.ofType(type);
         Service<?, ?, ?> service = type.adapted();

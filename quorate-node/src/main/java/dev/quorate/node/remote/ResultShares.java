@@ -37,9 +37,11 @@ final class ResultShares {
 
     private static final long SWEEP_MICROS = 1_000_000;
     private static final Comparator<SessionKey> BY_SERIES =
-            Comparator.comparingLong(SessionKey::clientHigh)
-                    .thenComparingLong(SessionKey::clientLow)
-                    .thenComparingLong(SessionKey::sequence);
+            (one, other) -> {
+                int order = Long.compare(one.clientHigh(), other.clientHigh());
+                order = order != 0 ? order : Long.compare(one.clientLow(), other.clientLow());
+                return order != 0 ? order : Long.compare(one.sequence(), other.sequence());
+            };
 
     private final ResultLimits limits;
     private final Supplier<MetadataView> view;

@@ -5,12 +5,15 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// The clocks and threads of this process.
 public enum SystemScheduler implements Scheduler {
     INSTANCE;
+
+    private static final SecureRandom IDS = new SecureRandom();
 
     @Override
     public long nanos() {
@@ -24,7 +27,12 @@ public enum SystemScheduler implements Scheduler {
 
     @Override
     public long randomId() {
-        return new SecureRandom().nextLong() >>> 1;
+        return IDS.nextLong() >>> 1;
+    }
+
+    @Override
+    public long jitter() {
+        return ThreadLocalRandom.current().nextLong();
     }
 
     @Override

@@ -248,9 +248,12 @@ public final class SessionTable {
         put(key, null);
     }
 
-    /// Removes a write that was begun, and not applied after all.
+    /// Removes a write that was begun, and not applied after all. A later entry of its batch may
+    /// have committed the same transaction under locks, and that result stays (rule E15).
     void cancel(SessionKey key) {
-        delete(key);
+        if (result(key) == null) {
+            delete(key);
+        }
     }
 
     /// Stores the result of the write.

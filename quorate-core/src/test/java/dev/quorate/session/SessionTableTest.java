@@ -93,4 +93,12 @@ class SessionTableTest {
                 .isEqualTo(900);
         assertThat(table.size()).isZero();
     }
+
+    @Test
+    void aStaleEffectLeavesTheResultOfALaterCommitInItsBatch() {
+        table.begin(KEY);
+        table.add(List.of(new Remembered(KEY.encode(), Bytes.utf8("under locks"))));
+        table.cancel(KEY);
+        assertThat(table.result(KEY)).isEqualTo(Bytes.utf8("under locks"));
+    }
 }

@@ -223,8 +223,9 @@ final class ClientLists {
             String... words) {
         long number = Math.abs(signed);
         writes.put(number, new Written(keys, signed < 0));
-        ClientCommand command =
-                new ClientCommand(ClientCommand.Kind.WRITE, keys.getFirst(), List.of(words));
+        // a client must learn the key of a procedure
+        String route = words[0].equals("Q.CALL") ? null : keys.getFirst();
+        ClientCommand command = new ClientCommand(ClientCommand.Kind.WRITE, route, List.of(words));
         if (repeaters == null) {
             send(client, command, signed, keys, ++clock);
             return;

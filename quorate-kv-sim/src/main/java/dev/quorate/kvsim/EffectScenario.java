@@ -25,7 +25,9 @@ public enum EffectScenario implements CountingScenario {
     EFFECTS,
     /// The cluster begins at version 5. Its handlers change as soon as no replica reports that it
     /// may replay them.
-    EFFECTS_UPGRADE;
+    EFFECTS_UPGRADE,
+    /// [SlotLedgers] instead: transactions that are effects (rules E14 and E15).
+    EFFECTS_SLOT;
 
     @Override
     public String label() {
@@ -34,6 +36,9 @@ public enum EffectScenario implements CountingScenario {
 
     @Override
     public Map<String, Integer> playCounting(SimCluster cluster) {
+        if (this == EFFECTS_SLOT) {
+            return new SlotLedgers(cluster).play();
+        }
         List<SimEntities> created = new ArrayList<>(1);
         RandomEntity handlers =
                 new RandomEntity(cluster.random(), () -> created.getFirst().detachHandler());

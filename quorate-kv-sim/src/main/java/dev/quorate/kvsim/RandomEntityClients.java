@@ -148,8 +148,9 @@ final class RandomEntityClients {
             program.spawn(client -> {
                 while (!isWritten.get() && commits.get() < OVERTAKING_MAX) {
                     Append append = new Append(++lastId, /* mayFail= */ false);
+                    // with a second slot, so that it takes locks on every node
                     client.transact(
-                            List.of(CONTENDED),
+                            List.of(CONTENDED, KEYS.getLast()),
                             tx -> tx.ask(types.apply(client), CONTENDED, append));
                     commits.incrementAndGet();
                 }

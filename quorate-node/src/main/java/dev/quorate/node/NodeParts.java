@@ -670,7 +670,7 @@ final class NodeParts {
     }
 
     TransactionStatus transactionStatus() {
-        return reactor.transactions();
+        return transactions.withEffects(reactor.transactions());
     }
 
     ClusterLoad load() {

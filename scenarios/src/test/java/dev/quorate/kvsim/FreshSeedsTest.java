@@ -69,8 +69,9 @@ class FreshSeedsTest {
                             "repeated refusals",
                             "repeated failures",
                             "compared restarts"),
+                    new Coverage("effects-slot", "transactions without locks", "detached calls"),
                     new Coverage(
-                            "effects.*",
+                            "effects(-upgrade)?",
                             "refusals",
                             "failures",
                             "hung calls",

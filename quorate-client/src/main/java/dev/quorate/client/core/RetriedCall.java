@@ -41,6 +41,7 @@ public final class RetriedCall {
     private int failures;
     private boolean isInFlight;
     private boolean hasEnded;
+    private boolean asksForKey;
 
     /// Whether it asks for a timed lock.
     boolean isTimedRequest;
@@ -81,7 +82,7 @@ public final class RetriedCall {
             return;
         }
         NodeConnections connections = core.connections;
-        NodeConnection connection = connections.choose(command, avoided);
+        NodeConnection connection = connections.choose(core.routes.routed(command), avoided);
         if (connection != null && command.needsProtocol2() && !connections.map.hasProtocol2()) {
             connections.refreshSoon();
             fail(
@@ -131,6 +132,12 @@ public final class RetriedCall {
     private List<String> words() {
         List<String> words = new ArrayList<>(command.words());
         words.addAll(identity);
+        asksForKey =
+                core.connections.map.hasProtocol2()
+                        && core.routes.asks(command, core.timers.nanos());
+        if (asksForKey) {
+            words.add("WITHKEY");
+        }
         if (command.hasTimeout()) {
             // before the deadline, so that a rejection arrives in time
             long nanos =
@@ -161,7 +168,10 @@ public final class RetriedCall {
             if (own != null && (error == null || !error.code().equals("TRYAGAIN"))) {
                 own.used(connection, reply.textLength());
             }
-            if (error == null || RESULTS.contains(error.code())) {
+            if (asksForKey && reply instanceof RespValue.Items) {
+                core.routes.learn(command, reply.at(1).text(), core.timers.nanos());
+                end(new CallEnd.Replied(reply.at(0), time, connection.address));
+            } else if (error == null || RESULTS.contains(error.code())) {
                 end(new CallEnd.Replied(reply, time, connection.address));
             } else if (RETRIED.contains(error.code())) {
                 retry(connection.address + ": " + error.message(), error.code().equals("UNKNOWN"));

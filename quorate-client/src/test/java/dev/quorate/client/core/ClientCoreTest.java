@@ -435,4 +435,36 @@ class ClientCoreTest {
         assertThat(events).endsWith("closed");
         assertThat(sent("Q.SESSION")).noneMatch(one -> one.text().contains("CLOSE"));
     }
+
+    private void pay(String from) {
+        step(() ->
+                core.call(
+                        ClientCommand.of(
+                                ClientCommand.Kind.WRITE,
+                                "Q.CALL",
+                                "Pay",
+                                "{\"from\":\"" + from + "\"}"),
+                        10 * SECOND,
+                        ends::add));
+    }
+
+    @Test
+    void aProcedureGoesToTheLeaderOfItsKeyOnceANodeHasNamedOne() {
+        protocol = 2;
+        slots = "*1\r\n*3\r\n:0\r\n:16383\r\n+c:1\r\n";
+        pay("ada");
+        assertThat(last().words()).contains("WITHKEY");
+        reply(last(), "*2\r\n+7\r\n+ada");
+        assertThat(((CallEnd.Replied) ends.get(0)).value().text()).isEqualTo("7");
+        pay("bob"); // opens the connection
+        pay("eve");
+        assertThat(last().address()).isEqualTo("c:1");
+        assertThat(last().words()).doesNotContain("WITHKEY");
+    }
+
+    @Test
+    void aNodeWithProtocol1IsNotAskedForAKey() {
+        pay("ada");
+        assertThat(last().words()).doesNotContain("WITHKEY");
+    }
 }

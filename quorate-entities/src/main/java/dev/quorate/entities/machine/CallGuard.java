@@ -76,8 +76,13 @@ final class CallGuard {
     /// Reads stored rows. A handler's recursion must not overflow the stack within the engine,
     /// whose caches would stay half changed.
     <T extends @Nullable Object> T access(Supplier<T> read) {
-        var _ = descend(SPARE_FRAMES);
+        requireSpareStack();
         return load(read);
+    }
+
+    /// Overflows the stack now, unless it has room for a read of the engine.
+    static void requireSpareStack() {
+        var _ = descend(SPARE_FRAMES);
     }
 
     private static int descend(int frames) {

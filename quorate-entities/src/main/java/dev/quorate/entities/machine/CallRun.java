@@ -8,16 +8,28 @@ import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.call.EntityHost;
 import dev.quorate.types.Bytes;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// One run of a message or timer on the leader. It uses nothing of the lane but its [LaneCall], so
 /// it may end on another thread.
 ///
 /// @param expected the revision of the slot on which it runs
 record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long expected, long micros) {
+
+    /// The end of a transaction that must take locks.
+    static final Ending NEEDS_LOCKS =
+            new Rejected(
+                    new Outcome.Rejected(
+                            Outcome.Code.UNSUPPORTED,
+                            Outcome.Retry.NEVER,
+                            /* leader= */ null,
+                            "the transaction needs locks"));
 
     /// How a run has ended.
     sealed interface Ending {}
@@ -39,6 +51,14 @@ record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long expected, 
                     var _ = handlers.of(call);
                     return writes().apply(call, micros);
                 });
+    }
+
+    /// Runs the body of a transaction.
+    Ending transact(int slot, Function<EntityHost.Copy, @Nullable Bytes> body) {
+        Bytes result = new SlotCopy(handlers, notes, draft, slot).run(body);
+        return result == null
+                ? NEEDS_LOCKS
+                : new Changed(draft.effect(expected, result), draft.changes());
     }
 
     /// Changes an item of an outbox.

@@ -26,8 +26,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The private changes of one call on the leader, from which its effect is made. Only the call's
-/// thread uses it.
+/// The private changes of one call or transaction on the leader, from which its effect is made.
+/// Only the call's thread uses it.
 final class Draft implements EntityStore {
     private final Rows rows;
     private final RowSource before;
@@ -40,6 +40,11 @@ final class Draft implements EntityStore {
     private final Set<Bytes> newHeads = new HashSet<>(4);
     private final List<Change> events = new ArrayList<>(1);
     private int stamps;
+    private int messages;
+    private long writtenBytes;
+
+    /// Restores what earlier handlers of a transaction have changed; null if there were none.
+    private @Nullable List<Runnable> undo;
 
     /// @param before the rows on which the call runs
     /// @param micros the call's log time
@@ -57,7 +62,24 @@ final class Draft implements EntityStore {
         return changes;
     }
 
-    /// The effect. Its revision is the last log time that the stamps of new collections have used.
+    /// The log time for the next message of a transaction.
+    long nextMicros() {
+        return micros + messages++;
+    }
+
+    /// The size of all rows and events so far, with those that were replaced.
+    long writtenBytes() {
+        return writtenBytes;
+    }
+
+    /// Undoes all changes.
+    void clear() {
+        changes.clear();
+        events.clear();
+    }
+
+    /// The effect. Its revision is the last log time that messages, or the stamps of new
+    /// collections, have used.
     RowEffect effect(long expected, Bytes result) {
         List<Bytes> commands = new ArrayList<>(1);
         RowWrites writes = new RowWrites(slot, commands::add);
@@ -70,7 +92,10 @@ final class Draft implements EntityStore {
         });
         events.forEach(event -> writes.report(KeyChanges.Feed.ENTITIES, event));
         writes.flush();
-        long lastMicros = micros + Math.max(0, stamps - 1) / CollectionStamps.PER_SLOT;
+        long lastMicros =
+                micros
+                        + Math.max(
+                                messages - 1, Math.max(0, stamps - 1) / CollectionStamps.PER_SLOT);
         return new RowEffect(new Revision(slot, lastMicros), expected, result, commands);
     }
 
@@ -108,7 +133,11 @@ final class Draft implements EntityStore {
 
     @Override
     public void putElement(Bytes row, @Nullable Bytes value) {
-        changes.put(row, Optional.ofNullable(value));
+        Optional<Bytes> earlier = changes.put(row, Optional.ofNullable(value));
+        writtenBytes += row.length() + (value == null ? 0 : value.length());
+        if (undo != null) {
+            undo.add(() -> changes.compute(row, (_, _) -> earlier));
+        }
     }
 
     @Override
@@ -119,14 +148,21 @@ final class Draft implements EntityStore {
     @Override
     public void report(EntityName name, Bytes event) {
         events.add(new Change(0, micros, name.name(), event));
+        writtenBytes += event.length();
     }
 
-    /// A call has one handler, and no change precedes it.
     @Override
     public EntityResult atomically(Supplier<EntityResult> handler) {
+        List<Runnable> steps = changes.isEmpty() ? null : new ArrayList<>();
+        undo = steps;
         EntityResult result = handler.get();
+        undo = null;
         if (!(result instanceof EntityResult.Value)) {
-            changes.clear();
+            if (steps == null) {
+                changes.clear();
+            } else {
+                steps.reversed().forEach(Runnable::run);
+            }
         }
         return result;
     }

@@ -201,10 +201,23 @@ final class EntityEvaluator implements EffectEvaluator {
         int slot = name.slot();
         Bytes session = input.session();
         Blocked behind = blocked.isEmpty() ? null : blocked.get(slot);
-        if (behind != null) {
+        boolean isSkipped =
+                (!session.isEmpty() && (overlay.has(session) || isApplied.test(session)))
+                        || !keys().entities().isFree(slot);
+        if (isTransaction(message)) {
+            if (behind != null || isSkipped) {
+                finish(message, CallRun.NEEDS_LOCKS);
+            } else {
+                // a body may use all of its deadline
+                start(
+                        new Started(message, name),
+                        slot,
+                        "a transaction",
+                        input.deadlineNanos() + LaneCalls.REPLY_NANOS);
+            }
+        } else if (behind != null) {
             behind.waiting().add(message);
-        } else if ((!session.isEmpty() && (overlay.has(session) || isApplied.test(session)))
-                || !keys().entities().isFree(slot)) {
+        } else if (isSkipped) {
             results.add(new Evaluation.Skipped(input.requestId()));
         } else if (runsHandler(message.request()) && isOverdue(name, slot, message.firedMicros())) {
             queue.addFirst(new Message(input, message.request(), nextMicros));
@@ -216,6 +229,11 @@ final class EntityEvaluator implements EffectEvaluator {
                     whatOf(message.request()),
                     input.deadlineNanos());
         }
+    }
+
+    private static boolean isTransaction(Work work) {
+        return work instanceof Message message
+                && message.request() instanceof EntityRequest.Transact;
     }
 
     private static boolean runsHandler(EntityRequest request) {
@@ -288,12 +306,15 @@ final class EntityEvaluator implements EffectEvaluator {
         finish(work.work(), ending);
     }
 
-    private static CallRun.Ending execute(Started started, CallRun run) {
+    private CallRun.Ending execute(Started started, CallRun run) {
         if (!(started.work() instanceof Message message)) {
             return run.fire(started.name());
         }
         if (message.request() instanceof EntityRequest.Outbox change) {
             return run.change(change);
+        }
+        if (message.request() instanceof EntityRequest.Transact transact) {
+            return run.transact(started.name().slot(), node.bodies().of(transact));
         }
         return message.request() instanceof EntityRequest.Call call
                 ? run.write(call)
@@ -308,7 +329,9 @@ final class EntityEvaluator implements EffectEvaluator {
     /// Ends work whose handler cannot run.
     private void fail(Started work, EntityException cause) {
         int slot = work.name().slot();
-        if (work.work() instanceof Message) {
+        if (isTransaction(work.work())) {
+            finish(work.work(), CallRun.NEEDS_LOCKS);
+        } else if (work.work() instanceof Message) {
             finish(work.work(), newRun(rowsOf(slot), slot).failed(cause));
         } else if (timerOf(work.name(), slot) <= nextMicros) {
             finish(work.work(), newRun(rowsOf(slot), slot).postpone(work.name(), cause));

@@ -45,7 +45,9 @@ final class EntityProgram implements RowProgram {
     @Override
     public Bytes apply(StateMachine.Command command) {
         EntityRequest request = EntityRequest.decode(command.command());
-        if (request instanceof EntityRequest.Delete || request instanceof EntityRequest.Outbox) {
+        if (request instanceof EntityRequest.Delete
+                || request instanceof EntityRequest.Outbox
+                || request instanceof EntityRequest.Transact) {
             return EffectCommands.STALE;
         }
         if (!(request instanceof EntityRequest.Call call)) {
@@ -76,7 +78,7 @@ final class EntityProgram implements RowProgram {
                             .next(Bytes.utf8(follow.key()), follow.request(), keys.status().index())
                             .encode();
             case EntityRequest.Locate _ -> Bytes.EMPTY;
-            case EntityRequest.Delete _, EntityRequest.Outbox _ ->
+            case EntityRequest.Delete _, EntityRequest.Outbox _, EntityRequest.Transact _ ->
                     throw new IllegalArgumentException("a change is no query");
         };
     }

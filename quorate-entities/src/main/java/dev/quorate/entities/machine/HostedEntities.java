@@ -160,8 +160,14 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     public OutboxHost startOutbox(Cluster cluster, ClientNode client, GroupZero zero) {
         NodeOutbox started = new NodeOutbox(new OutboxPort(cluster, client, zero, node));
         outbox = started;
+        node.bodies().start(cluster);
         node.dispatcher().set(started::take);
         return started;
+    }
+
+    @Override
+    public EntityHost.Leaders leaders() {
+        return node.bodies();
     }
 
     /// The outboxes of one machine outside a cluster, for a test.
@@ -231,7 +237,8 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         }
         try {
             EntityRequest request = EntityRequest.decode(command);
-            if (request instanceof EntityRequest.Delete) {
+            if (request instanceof EntityRequest.Delete
+                    || request instanceof EntityRequest.Transact) {
                 return ClusterFeature.ENTITY_EFFECTS.since();
             }
             if (request instanceof EntityRequest.Outbox) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// The lane owns it, except for [#detach].
 final class LaneCalls {
     /// A detached call is abandoned this long before its deadline, so that its caller learns why.
-    private static final long REPLY_NANOS = 500_000_000;
+    static final long REPLY_NANOS = 500_000_000;
 
     private static final long LIMIT_NANOS_MIN = 1_000_000_000;
     private static final long LIMIT_NANOS_MAX = 60_000_000_000L;

@@ -24,6 +24,7 @@ record NodeHandlers(
         TaskCatalog tasks,
         TableHost tables,
         SenderRests rests,
+        LeaderBodies bodies,
         AtomicReference<@Nullable BiConsumer<GroupId, List<OutboxIndex.Ticket>>> dispatcher) {
     NodeHandlers(
             Map<String, EntityType> types, Supplier<HandlerContext> context, TableHost tables) {
@@ -35,6 +36,7 @@ record NodeHandlers(
                 new TaskCatalog(),
                 tables,
                 new SenderRests(),
+                new LeaderBodies(),
                 new AtomicReference<>());
     }
 

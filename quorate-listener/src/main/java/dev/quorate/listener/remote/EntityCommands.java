@@ -25,6 +25,7 @@ final class EntityCommands {
     private @Nullable String idempotencyKey;
     private Duration limit = RemoteArguments.TIMEOUT;
     private boolean wantsPosition;
+    private boolean wantsKey;
 
     EntityCommands(RemoteData data, CallerRights caller, RemoteArguments arguments) {
         this.data = data;
@@ -74,8 +75,14 @@ final class EntityCommands {
     RemoteCommand call() {
         String name = arguments.text("the message's name");
         Bytes json = arguments.content("the JSON");
-        writeOptions();
-        return writing(() -> data.call(name, json, id(), idempotencyKey, limit), Reply.Bulk::new);
+        options("ID", "SERIES", "ONCE", "TIMEOUT", "WITHKEY");
+        checkIdentity();
+        return writing(
+                () -> data.call(name, json, id(), idempotencyKey, limit),
+                called -> {
+                    Reply result = new Reply.Bulk(called.reply());
+                    return wantsKey ? Reply.list(result, Reply.text(called.key())) : result;
+                });
     }
 
     RemoteCommand acknowledge() {
@@ -96,6 +103,10 @@ final class EntityCommands {
 
     private void writeOptions() {
         options("ID", "SERIES", "ONCE", "TIMEOUT");
+        checkIdentity();
+    }
+
+    private void checkIdentity() {
         if (idempotencyKey != null && idempotencyKey.isEmpty()) {
             throw RemoteError.malformed("an idempotency key must not be empty");
         }
@@ -146,6 +157,7 @@ final class EntityCommands {
                 case "SERIES" -> id = readId(/* isInSeries= */ true);
                 case "ONCE" -> idempotencyKey = arguments.text("the idempotency key");
                 case "TIMEOUT" -> limit = arguments.timeout(1);
+                case "WITHKEY" -> wantsKey = true;
                 default -> wantsPosition = true;
             }
         }

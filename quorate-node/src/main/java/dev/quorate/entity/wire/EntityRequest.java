@@ -82,6 +82,17 @@ public sealed interface EntityRequest {
     /// An operator removes the entity. No handler runs, and the type need not be hosted.
     record Delete(String type, String key) implements EntityRequest {}
 
+    /// Asks the leader to run a transaction in the key's slot. It is in no log, and does not leave
+    /// the node, which has the body.
+    ///
+    /// @param number of that body
+    record Transact(String key, long number) implements EntityRequest {
+        @Override
+        public String type() {
+            return "transaction";
+        }
+    }
+
     /// Changes one item in the entity's outbox. The reply says whether it has.
     ///
     /// @param id see [OutboxItem#id]
@@ -132,6 +143,7 @@ public sealed interface EntityRequest {
             case Show show -> out.u8(2).i32(show.elementsMax());
             case Locate _ -> out.u8(3);
             case Delete _ -> out.u8(4);
+            case Transact transact -> out.u8(6).i64(transact.number());
             case Outbox outbox ->
                     out.u8(5)
                             .text(outbox.id())
@@ -165,7 +177,7 @@ public sealed interface EntityRequest {
         String key = in.text();
         String type = in.text();
         EntityRequest request =
-                switch (in.below(6)) {
+                switch (in.below(7)) {
                     case 0 ->
                             new Call(
                                     type,
@@ -178,6 +190,7 @@ public sealed interface EntityRequest {
                     case 2 -> new Show(type, key, in.i32());
                     case 3 -> new Locate(type, key);
                     case 4 -> new Delete(type, key);
+                    case 6 -> new Transact(key, in.i64());
                     default ->
                             new Outbox(
                                     type,

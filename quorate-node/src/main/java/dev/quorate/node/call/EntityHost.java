@@ -1,5 +1,6 @@
 package dev.quorate.node.call;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.entity.EntitySize;
@@ -15,11 +16,15 @@ import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.node.transaction.Workspace;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.ScanOperation;
+import dev.quorate.session.SessionKey;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +56,29 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
         ///
         /// @throws RejectedException if the disk has no room for it
         void keepResult(String scope, String idempotencyKey, Bytes result);
+    }
+
+    /// Runs transactions within one slot on this node's leaders, each as one effect (rule E14).
+    interface Leaders {
+        /// Whether this node seems to lead the group of a slot.
+        boolean leads(int slot);
+
+        /// Makes one attempt. After a rejection, the transaction must take locks instead.
+        ///
+        /// @param key any key of the slot
+        /// @param id under which the group keeps the result; null for none
+        /// @param body runs on the group's lane, perhaps several times; returns the result, or null
+        ///   to reject the attempt
+        CompletableFuture<Outcome> submit(
+                String key,
+                @Nullable SessionKey id,
+                Function<Copy, @Nullable Bytes> body,
+                Duration limit);
+    }
+
+    /// Null if all transactions take locks.
+    default @Nullable Leaders leaders() {
+        return null;
     }
 
     /// The hosted types by name.

@@ -15,18 +15,20 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The private state of a run: copies of entities or of services' keys, and the buffered commands
 /// of a state machine.
 final class KeyWorkspace implements Workspace {
-    private final SlotAccess access;
+    private final @Nullable SlotAccess access;
     private final Map<Name, WorkingKey> keys = new LinkedHashMap<>();
     private final List<SlotBytes> buffered = new ArrayList<>();
     // one for each write of the present body
     private final List<Runnable> undo = new ArrayList<>();
 
     private EntityHost.@Nullable Copy entities;
+    private int bodies;
 
     private record Name(String service, String key) {
         int slot() {
@@ -38,14 +40,25 @@ final class KeyWorkspace implements Workspace {
         this.access = access;
     }
 
+    /// For a run on a leader, which has only entities.
+    KeyWorkspace(EntityHost.Copy entities) {
+        this.entities = entities;
+        access = null;
+    }
+
     SlotAccess access() {
-        return access;
+        return Objects.requireNonNull(access);
+    }
+
+    /// Whether the present body shares its locks with an earlier one.
+    boolean isShared() {
+        return bodies > 1;
     }
 
     /// The copy of the entities.
     EntityHost.Copy entitiesOf(EntityHost host, UserCode code) {
         if (entities == null) {
-            entities = host.copy(access, code);
+            entities = host.copy(access(), code);
         }
         return entities;
     }
@@ -53,7 +66,7 @@ final class KeyWorkspace implements Workspace {
     /// The result of an earlier transaction; null for none.
     @Nullable Bytes keptResult(KeptResult place, UserCode code) {
         return switch (place) {
-            case KeptResult.InMemory(SessionKey key, int slot) -> access.keptResult(key, slot);
+            case KeptResult.InMemory(SessionKey key, int slot) -> access().keptResult(key, slot);
             case KeptResult.InRow row ->
                     entitiesOf(row.host(), code).keptResult(row.scope(), row.idempotencyKey());
         };
@@ -63,7 +76,7 @@ final class KeyWorkspace implements Workspace {
     void keepResult(KeptResult place, Bytes result, UserCode code) {
         switch (place) {
             case KeptResult.InMemory(SessionKey key, int slot) ->
-                    access.keepResult(key, slot, result);
+                    access().keepResult(key, slot, result);
             case KeptResult.InRow row ->
                     entitiesOf(row.host(), code)
                             .keepResult(row.scope(), row.idempotencyKey(), result);
@@ -78,24 +91,27 @@ final class KeyWorkspace implements Workspace {
                         new WorkingKey(
                                 service,
                                 key,
-                                access.read(name.slot(), WorkingKey.fetching(service.name(), key)),
+                                access().read(
+                                                name.slot(),
+                                                WorkingKey.fetching(service.name(), key)),
                                 code));
     }
 
     Bytes apply(WorkingKey copy, Bytes command, int version) {
-        Bytes answer = copy.apply(command, version, access.nextMicros());
+        Bytes answer = copy.apply(command, version, access().nextMicros());
         undo.add(copy::undo);
         return answer;
     }
 
     void buffer(int slot, Bytes command) {
-        access.lock(SlotSet.of(slot));
+        access().lock(SlotSet.of(slot));
         buffered.add(new SlotBytes(slot, command));
         undo.add(buffered::removeLast);
     }
 
     @Override
     public void savepoint() {
+        bodies++;
         undo.clear();
         if (entities != null) {
             entities.savepoint();

@@ -31,10 +31,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -56,14 +59,12 @@ public final class TransactionCalls {
     private final ClientNode node;
     private final List<String> hosted;
 
-    /// The services that each body has used so far. Declared keys name no service, and only these
-    /// are fetched with the locks; all hosted ones at first.
-    private final ClassValue<Set<String>> usedByBody = new UsedServices();
+    private final ClassValue<BodyProfile> profiles = new Profiles();
 
-    private static final class UsedServices extends ClassValue<Set<String>> {
+    private static final class Profiles extends ClassValue<BodyProfile> {
         @Override
-        protected Set<String> computeValue(Class<?> body) {
-            return new CopyOnWriteArraySet<>();
+        protected BodyProfile computeValue(Class<?> body) {
+            return new BodyProfile();
         }
     }
 
@@ -93,12 +94,44 @@ public final class TransactionCalls {
 
     private <R extends @Nullable Object> CompletableFuture<R> start(
             List<byte[]> keys, Function<Transaction, R> body, Duration deadline) {
-        Set<String> used = usedByBody.get(body.getClass());
-        return new Call<R>(
-                        declare(keys, used),
-                        workspace -> new OpenTransaction(node, workspace, used).run(body),
-                        deadline)
-                .start();
+        BodyProfile profile = profiles.get(body.getClass());
+        Declared declared = declare(keys, profile.used);
+        Function<KeyWorkspace, R> run =
+                workspace -> new OpenTransaction(node, workspace, profile.used).run(body);
+        SlotTransaction local =
+                SlotTransaction.of(node, profile, keys.getFirst(), declared.slots());
+        return local == null
+                ? new Call<R>(declared, run, deadline).start()
+                : startInSlot(local, declared, run, deadline);
+    }
+
+    /// The result of the effect is the number of its run, so the body's own needs no codec.
+    private <R extends @Nullable Object> CompletableFuture<R> startInSlot(
+            SlotTransaction local,
+            Declared declared,
+            Function<KeyWorkspace, R> run,
+            Duration deadline) {
+        AtomicInteger runs = new AtomicInteger();
+        Map<Integer, CompletableFuture<R>> endings = new ConcurrentHashMap<>();
+        Function<KeyWorkspace, Bytes> numbered =
+                workspace -> {
+                    int number = runs.incrementAndGet();
+                    CompletableFuture<R> ending = new CompletableFuture<>();
+                    endings.put(number, ending);
+                    try {
+                        ending.complete(run.apply(workspace));
+                    } catch (Refusal refusal) {
+                        workspace.rollBack();
+                        ending.completeExceptionally(refusal);
+                    }
+                    return new BytesWriter().i32(number).finish();
+                };
+        return local.<R>start(
+                /* id= */ null,
+                numbered,
+                number -> Objects.requireNonNull(endings.get(new BytesReader(number).i32())),
+                left -> new Call<R>(declared, run, left).start(),
+                deadline);
     }
 
     /// See [dev.quorate.node.TransactionClient#transactOnce].
@@ -119,7 +152,7 @@ public final class TransactionCalls {
                             place,
                             /* digest= */ null,
                             keys,
-                            new Once<R>(codec, body, isFirst),
+                            new Once<R>(profiles.get(body.getClass()), codec, body, isFirst),
                             deadline);
         } catch (RejectedException rejected) {
             if (isFirst.get() && rejected.outcome().code() == Outcome.Code.INVALID) {
@@ -140,7 +173,16 @@ public final class TransactionCalls {
             Function<Transaction, R> body,
             Duration deadline) {
         KeptResult place = KeptResult.of(node, "transaction", idempotencyKey);
-        return valueOf(attemptOnce(place, /* digest= */ null, keys, codec, body, deadline), codec);
+        return valueOf(
+                attemptOnce(
+                        place,
+                        /* digest= */ null,
+                        keys,
+                        profiles.get(body.getClass()),
+                        codec,
+                        body,
+                        deadline),
+                codec);
     }
 
     /// The slot whose group coordinates a transaction.
@@ -169,16 +211,24 @@ public final class TransactionCalls {
             KeptResult place,
             @Nullable Long digest,
             List<byte[]> keys,
+            BodyProfile profile,
             Codec<R> codec,
             Function<Transaction, R> body,
             Duration deadline) {
         return attemptOnce(
-                place, digest, keys, new Once<R>(codec, body, new AtomicBoolean()), deadline);
+                place,
+                digest,
+                keys,
+                new Once<R>(profile, codec, body, new AtomicBoolean()),
+                deadline);
     }
 
     /// @param isFirst is set if no result was kept
     private record Once<R extends @Nullable Object>(
-            Codec<R> codec, Function<Transaction, R> body, AtomicBoolean isFirst) {}
+            BodyProfile profile,
+            Codec<R> codec,
+            Function<Transaction, R> body,
+            AtomicBoolean isFirst) {}
 
     private <R extends @Nullable Object> Bytes attemptOnce(
             KeptResult place,
@@ -186,7 +236,7 @@ public final class TransactionCalls {
             List<byte[]> keys,
             Once<R> once,
             Duration deadline) {
-        Set<String> used = usedByBody.get(once.body().getClass());
+        Set<String> used = once.profile().used;
         Declared own = declare(keys, used);
         own.reads().add(place.query());
         Declared declared =
@@ -196,6 +246,7 @@ public final class TransactionCalls {
                 workspace -> {
                     Bytes kept = workspace.keptResult(place, node.code());
                     once.isFirst().set(kept == null);
+                    once.profile().ran(workspace.isShared() && declared.slots().size() > 1);
                     if (kept == null) {
                         Bytes result = resultOf(workspace, used, once.codec(), once.body());
                         kept =
@@ -206,7 +257,18 @@ public final class TransactionCalls {
                     }
                     return kept;
                 };
-        Bytes kept = await(new Call<>(declared, body, deadline).start(), deadline);
+        SlotTransaction local =
+                SlotTransaction.of(node, once.profile(), keys.getFirst(), declared.slots());
+        CompletableFuture<Bytes> started =
+                local != null && digest == null && place instanceof KeptResult.InMemory memory
+                        ? local.<Bytes>start(
+                                memory.key(),
+                                workspace -> resultOf(workspace, used, once.codec(), once.body()),
+                                CompletableFuture::completedFuture,
+                                left -> new Call<>(declared, body, left).start(),
+                                deadline)
+                        : new Call<>(declared, body, deadline).start();
+        Bytes kept = await(started, deadline);
         return digest == null ? kept : resultWith(digest, new BytesReader(kept));
     }
 

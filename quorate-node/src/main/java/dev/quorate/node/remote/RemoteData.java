@@ -61,6 +61,11 @@ public final class RemoteData {
     /// The changes of a key up to a position.
     public record Changes(Watch.Position position, List<RemoteEvent> events) {}
 
+    /// The reply of a procedure.
+    ///
+    /// @param key whose leader should have got the call; empty if a client should keep to one node
+    public record Called(Bytes reply, String key) {}
+
     RemoteData(RemoteParts parts) {
         cluster = parts.cluster();
         node = parts.node();
@@ -190,7 +195,7 @@ public final class RemoteData {
     }
 
     /// `Q.CALL`.
-    public CompletableFuture<Bytes> call(
+    public CompletableFuture<Called> call(
             String name, Bytes json, WriteId id, @Nullable String idempotencyKey, Duration limit) {
         return guarded(() -> transactions.call(name, json, checked(id), idempotencyKey, limit));
     }

@@ -11,6 +11,7 @@ import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.Transaction;
 import dev.quorate.node.UnknownException;
+import dev.quorate.node.call.BodyProfile;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.KeptResult;
 import dev.quorate.node.call.Procedure;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -56,6 +58,7 @@ final class RemoteTransactions {
     private final ClientNode node;
     private final TransactionCalls calls;
     private final ResultShares shares;
+    private final Map<String, BodyProfile> profiles = new ConcurrentHashMap<>();
     private final Supplier<Quorate> owner;
     private final Supplier<Map<String, Procedure>> procedures;
 
@@ -91,7 +94,7 @@ final class RemoteTransactions {
                         limit));
     }
 
-    CompletableFuture<Bytes> call(
+    CompletableFuture<RemoteData.Called> call(
             String name, Bytes json, WriteId id, @Nullable String idempotencyKey, Duration limit) {
         Map<String, Procedure> registered = procedures.get();
         Procedure procedure = registered.get(name);
@@ -104,26 +107,34 @@ final class RemoteTransactions {
         Object message =
                 Objects.requireNonNull(RemoteMessage.decode(procedure.messages(), name, json));
         StoredType replies = procedure.replies();
+        Identity identity =
+                new Identity(
+                        id, idempotencyKey, () -> Hash64.of(procedure.stored().encode(message)));
+        String scope = "call " + name;
         return spawn(() ->
                 switch (procedure.body()) {
-                    case Procedure.Transacts(var keys, var code) ->
-                            transact(
-                                            "call " + name,
-                                            new Identity(
-                                                    id,
-                                                    idempotencyKey,
-                                                    () ->
-                                                            Hash64.of(
-                                                                    procedure
-                                                                            .stored()
-                                                                            .encode(message))),
-                                            keys.apply(message),
-                                            tx -> List.of(replies.encode(code.apply(tx, message))),
-                                            limit)
-                                    .getFirst();
+                    case Procedure.Transacts(var keysOf, var code) -> {
+                        List<String> keys = keysOf.apply(message);
+                        List<Bytes> reply =
+                                transact(
+                                        scope,
+                                        identity,
+                                        keys,
+                                        tx -> List.of(replies.encode(code.apply(tx, message))),
+                                        limit);
+                        yield new RemoteData.Called(
+                                reply.getFirst(),
+                                profileOf(scope).isContended() ? "" : keys.getFirst());
+                    }
                     case Procedure.Asks(var code) ->
-                            ask(name, procedure, () -> code.apply(owner.get(), message));
+                            new RemoteData.Called(
+                                    ask(name, procedure, () -> code.apply(owner.get(), message)),
+                                    "");
                 });
+    }
+
+    private BodyProfile profileOf(String scope) {
+        return profiles.computeIfAbsent(scope, _ -> new BodyProfile());
     }
 
     private Bytes ask(String name, Procedure procedure, Supplier<@Nullable Object> code) {
@@ -153,7 +164,9 @@ final class RemoteTransactions {
                         : KeptResult.of(node, scope, key);
         Long digest = key == null ? null : identity.digest().getAsLong();
         Supplier<Bytes> attempt =
-                () -> calls.attemptOnce(place, digest, encoded, REPLIES, body, limit);
+                () ->
+                        calls.attemptOnce(
+                                place, digest, encoded, profileOf(scope), REPLIES, body, limit);
         Bytes kept =
                 place instanceof KeptResult.InMemory memory
                         ? counted(shares.admit(identity.id().sender(), memory.key()), attempt)

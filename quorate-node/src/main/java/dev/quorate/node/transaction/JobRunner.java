@@ -11,6 +11,7 @@ import dev.quorate.node.runtime.ViewTracker;
 import dev.quorate.transaction.CoordinatorEffect;
 import dev.quorate.transaction.CoordinatorInput;
 import dev.quorate.transaction.CoordinatorInput.Begin;
+import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
@@ -20,10 +21,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +52,7 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
     private final Map<Object, Integer> families = new ConcurrentHashMap<>();
     private final Map<Long, SubmittedJob<?, ?>> jobs = new ConcurrentHashMap<>();
     private final Map<Long, LockedRun> runs = new ConcurrentHashMap<>();
+    private final LongAdder effects = new LongAdder();
     private volatile boolean isAbandoned;
 
     /// Creates the runner of a node.
@@ -188,5 +192,21 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
         isAbandoned = true;
         runs.values().forEach(LockedRun::discard);
         jobs.keySet().forEach(id -> end(id, new Outcome.Unknown(sentence)));
+    }
+
+    @Override
+    public void committedAsEffect() {
+        effects.increment();
+    }
+
+    /// Adds the transactions that took no locks to the counts of the core.
+    public TransactionStatus withEffects(TransactionStatus core) {
+        Map<TransactionStatus.Event, Long> counts = new TreeMap<>(core.counts());
+        long committed = effects.sum();
+        if (committed > 0) {
+            counts.merge(TransactionStatus.Event.COMMITTED, committed, Long::sum);
+            counts.merge(TransactionStatus.Event.ATTEMPT, committed, Long::sum);
+        }
+        return new TransactionStatus(core.running(), counts, core.groups());
     }
 }

@@ -27,4 +27,7 @@ public interface TransactionRunner {
     ///   that still waits
     <W extends Workspace, R extends @Nullable Object> CompletableFuture<R> run(
             TransactionJob<W, R> job);
+
+    /// Counts a transaction that has committed without a job, for the metrics.
+    default void committedAsEffect() {}
 }

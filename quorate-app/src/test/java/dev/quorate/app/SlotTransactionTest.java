@@ -1,0 +1,145 @@
+package dev.quorate.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.api.ReadLevel;
+import dev.quorate.core.NodeInput;
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.message.Refusal;
+import dev.quorate.message.Write;
+import dev.quorate.node.Quorate;
+import dev.quorate.node.TransactionClient;
+import dev.quorate.node.call.Outcomes;
+import dev.quorate.transaction.TransactionStatus;
+import dev.quorate.types.KeySlot;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Transactions within one slot on a real node, where bodies can block.
+class SlotTransactionTest {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final Entity<Long> PURSE =
+            Entity.of("purse", 0L)
+                    .onWrite(Fill.class, (purse, fill) -> purse.set(purse.get() + fill.coins()));
+
+    @TempDir static Path directory;
+    private static Quorate node;
+    private static TransactionClient transactions;
+
+    record Fill(long coins) implements Write<Long> {}
+
+    @BeforeAll
+    static void start() throws IOException {
+        node = Quorate.startSingle(directory, Entities.of(PURSE));
+        transactions = node.transactionClient().withDeadline(LIMIT);
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static long balance(String key) {
+        return node.entity(PURSE, key).withDeadline(LIMIT).ask(new Fill(0));
+    }
+
+    private static long logIndexOf(String key) {
+        EntityRequest locate = new EntityRequest.Locate("purse", key);
+        return Outcomes.applied(
+                        node.shards()
+                                .ask(
+                                        KeySlot.vshardOfSlot(locate.slot()),
+                                        locate.encode(),
+                                        ReadLevel.LINEARIZABLE,
+                                        LIMIT,
+                                        NodeInput.Reach.FORWARD)
+                                .join())
+                .at()
+                .index();
+    }
+
+    /// Repeated, because a tick may take an entry, and a cold body counts as slow.
+    @Test
+    void itTakesOneEntryAndCountsAsATransaction() {
+        await().atMost(LIMIT)
+                .until(() -> {
+                    long before = logIndexOf("{one}a");
+                    var _ =
+                            transactions.transact(
+                                    List.of("{one}a", "{one}b"),
+                                    tx ->
+                                            tx.ask(PURSE, "{one}a", new Fill(-1))
+                                                    + tx.ask(PURSE, "{one}b", new Fill(1)));
+                    return logIndexOf("{one}a") == before + 1;
+                });
+        assertThat(balance("{one}b")).isPositive().isEqualTo(-balance("{one}a"));
+        assertThat(node.transactionStatus().counts())
+                .containsKey(TransactionStatus.Event.COMMITTED);
+    }
+
+    @Test
+    void aBodyThatBlocksHoldsUpNoOtherSlotOfItsGroup() {
+        CompletableFuture<Boolean> began = new CompletableFuture<>();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        int slot = KeySlot.of("slow".getBytes(UTF_8));
+        String neighbour =
+                IntStream.iterate(0, i -> i + 1)
+                        .mapToObj(i -> "k" + i)
+                        .filter(key -> KeySlot.of(key.getBytes(UTF_8)) == (slot ^ 1))
+                        .findFirst()
+                        .orElseThrow();
+        CompletableFuture<Long> slow =
+                transactions.transactAsync(
+                        List.of("slow"),
+                        tx -> {
+                            began.complete(true);
+                            released.join();
+                            return tx.ask(PURSE, "slow", new Fill(1));
+                        });
+        began.join();
+        assertThat(balance(neighbour)).isZero();
+        released.complete(true);
+        assertThat(slow.join()).isEqualTo(1);
+        assertThat(balance("slow")).isEqualTo(1);
+    }
+
+    @Test
+    void aBodyMayCallTheClusterAndUseUndeclaredKeys() {
+        long sum =
+                transactions.transact(
+                        List.of("caller"),
+                        tx ->
+                                tx.ask(PURSE, "caller", new Fill(1 + balance("unlocked")))
+                                        + tx.ask(PURSE, "undeclared", new Fill(1)));
+        assertThat(sum).isEqualTo(2);
+        assertThat(balance("undeclared")).isEqualTo(1);
+    }
+
+    @Test
+    void theCallerGetsTheExceptionOfItsBodyAndNothingIsWritten() {
+        for (RuntimeException own : List.of(new Refusal("no"), new ArithmeticException())) {
+            assertThatThrownBy(() ->
+                            transactions.transact(
+                                    List.of("thrower"),
+                                    tx -> {
+                                        tx.ask(PURSE, "thrower", new Fill(1));
+                                        throw own;
+                                    }))
+                    .isSameAs(own);
+        }
+        assertThat(balance("thrower")).isZero();
+    }
+}

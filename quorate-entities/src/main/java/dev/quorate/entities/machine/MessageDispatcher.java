@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -52,6 +53,13 @@ final class MessageDispatcher {
     private static final long BUSY = Long.MAX_VALUE;
     private static final int TICKETS_MIN = 16;
 
+    /// A group is down after so many probes. An election or a pause ends earlier, and must not cost
+    /// a write for each waiting queue: these writes would overload the next group.
+    private static final int PROBES_MAX = 4;
+
+    /// For the same reason, a route records only so many of those failures at a time.
+    private static final int FAILING_MAX = 64;
+
     private final OutboxPort port;
     private final Scheduler scheduler;
 
@@ -65,7 +73,7 @@ final class MessageDispatcher {
     /// locks would reach their deadlines together, so they wait here.
     private final Set<Integer> locked = new HashSet<>();
 
-    /// The groups of targets whose last delivery has failed, with the cause once a probe has too.
+    /// The groups of targets whose last delivery has failed, with the cause once they are down.
     private final Map<GroupId, String> suspects = new HashMap<>();
 
     /// The queues whose handlers have exceeded the short deadline.
@@ -80,8 +88,9 @@ final class MessageDispatcher {
 
     private static final class Route {
         final GroupPair groups;
-        final Map<Integer, List<Ticket>> bySlot = new LinkedHashMap<>();
+        final SequencedMap<Integer, List<Ticket>> bySlot = new LinkedHashMap<>();
         boolean isBusy;
+        final AtomicInteger failing = new AtomicInteger();
 
         /// The tickets of its next delivery. More than it can deliver in time would be locked in
         /// vain.
@@ -158,12 +167,31 @@ final class MessageDispatcher {
                 actions.add(() -> submit(batch));
             }
         } else if (!down.isEmpty()) {
-            // their tickets are needed for other targets
-            route.bySlot.values().stream()
-                    .flatMap(List::stream)
-                    .filter(one -> !one.isObsolete())
-                    .forEach(one -> actions.add(() -> fail(one, down)));
-            route.bySlot.clear();
+            failSome(route, down, actions);
+        }
+    }
+
+    /// Gives up tickets for a group that is down, because other targets need them.
+    private void failSome(Route route, String cause, List<Runnable> actions) {
+        Runnable recorded =
+                () -> {
+                    if (route.failing.decrementAndGet() == FAILING_MAX / 2) {
+                        scheduler.after(0, this::start);
+                    }
+                };
+        while (route.failing.get() < FAILING_MAX && !route.bySlot.isEmpty()) {
+            List<Ticket> own = route.bySlot.firstEntry().getValue();
+            if (own.isEmpty()) {
+                route.bySlot.pollFirstEntry();
+                continue;
+            }
+            Ticket next = own.removeLast();
+            if (!next.isObsolete()) {
+                route.failing.incrementAndGet();
+                actions.add(() -> {
+                    var _ = port.fail(next, cause).thenRun(recorded);
+                });
+            }
         }
     }
 
@@ -391,12 +419,11 @@ final class MessageDispatcher {
                         .whenComplete((outcome, _) -> {
                             boolean isUp = outcome instanceof Outcome.Applied;
                             synchronized (this) {
-                                suspects.compute(
-                                        group,
-                                        (_, _) ->
-                                                isUp
-                                                        ? null
-                                                        : "the group of its target does not reply");
+                                if (isUp) {
+                                    suspects.remove(group);
+                                } else if (attempt >= PROBES_MAX) {
+                                    suspects.put(group, "the group of its target does not reply");
+                                }
                             }
                             if (!isUp && !port.isClosed()) {
                                 scheduler.after(

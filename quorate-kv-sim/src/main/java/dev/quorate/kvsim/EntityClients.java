@@ -100,6 +100,8 @@ final class EntityClients {
                 }
                 if (isReplaying
                         && !result.isEmpty()
+                        // that of a transaction has another format
+                        && result.at(0) >= EntityResult.FIRST_TAG
                         && EntityResult.decode(result) instanceof EntityResult.Value(Bytes reply)) {
                     Seen seen =
                             Objects.requireNonNull(type.type().handlers().get("Run"))

@@ -279,6 +279,8 @@ final class Mutants {
         if (module.equals("quorate-rows") || module.equals("quorate-node")) {
             classPath.append(":../quorate-entities/target/test-classes");
         }
+        // these hold simulations that are no scenarios, and can only be recorded as killers
+        classPath.append(":../scenarios/target/test-classes");
         if (module.equals("quorate-core")) {
             classPath.append(":../quorate-sim/target/test-classes");
         }

@@ -11,12 +11,14 @@ import dev.quorate.sim.SimCluster;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import java.time.Duration;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,11 +45,24 @@ class SilentTargetTest {
     /// For each effect after the last send, when a replica first applied it.
     private final NavigableMap<Long, Long> marks = new TreeMap<>();
 
-    private final class Outage implements ApplicationScenario {
-        private final Duration length;
+    /// The time from the end of the obstacle to the last delivery.
+    private Duration delay = Duration.ZERO;
 
-        Outage(Duration length) {
-            this.length = length;
+    private enum Obstacle {
+        SILENT_GROUP,
+        /// The group replies, but deliveries time out, as they do under overload.
+        LOCKED_TARGET
+    }
+
+    private final class Outage implements ApplicationScenario {
+        private final Obstacle obstacle;
+        private final Duration length;
+        private final int senders;
+
+        Outage(Obstacle obstacle, int seconds, int senders) {
+            this.obstacle = obstacle;
+            this.senders = senders;
+            length = Duration.ofSeconds(seconds);
         }
 
         @Override
@@ -66,69 +81,113 @@ class SilentTargetTest {
                                 .withRoomForServices()
                                 .withLargeSegments(),
                         1);
-                send(program, length);
+                play(program);
             } finally {
                 program.close();
             }
         }
+
+        private void play(SimEntities program) {
+            SimCluster cluster = program.cluster;
+            Function<String, GroupId> groupOf =
+                    key -> cluster.view().routing().groupOf(KeySlot.vshardOf(key.getBytes(UTF_8)));
+            GroupId source = groupOf.apply("s");
+            String target =
+                    keys("t")
+                            .filter(key -> !groupOf.apply(key).equals(source))
+                            .findFirst()
+                            .orElseThrow();
+            long endMicros = cluster.simulation().trueTimeMicros() + length.toNanos() / 1_000;
+            switch (obstacle) {
+                case SILENT_GROUP ->
+                        program.nodes()
+                                .forEach(node ->
+                                        cluster.prolong(
+                                                node, groupOf.apply(target), length.toNanos()));
+                case LOCKED_TARGET -> lock(program, target);
+            }
+            send(
+                    program,
+                    keys("s")
+                            .filter(key -> groupOf.apply(key).equals(source))
+                            .limit(senders)
+                            .toList(),
+                    target);
+            cluster.simulation().run(Duration.ofMillis(500));
+            program.effects =
+                    (revision, _, _) ->
+                            marks.putIfAbsent(
+                                    revision.micros(), cluster.simulation().trueTimeMicros());
+            cluster.simulation().run(length);
+            program.awaitOutboxes();
+            delay = Duration.ofNanos(1_000 * (cluster.simulation().trueTimeMicros() - endMicros));
+            program.run(client ->
+                    assertThat(client.ask(BOX, target, new Add())).isEqualTo(senders + 1));
+        }
+
+        private void lock(SimEntities program, String key) {
+            program.run(_ ->
+                    program.call(
+                            false,
+                            node -> {
+                                CompletableFuture<Boolean> locked = new CompletableFuture<>();
+                                var _ =
+                                        node.transactions()
+                                                .withDeadline(length.plusSeconds(5))
+                                                .transactAsync(
+                                                        List.of(key, "other"),
+                                                        _ -> {
+                                                            locked.complete(true);
+                                                            node.process().sleep(length.toNanos());
+                                                            return true;
+                                                        });
+                                return node.process().join(locked);
+                            }));
+        }
     }
 
-    private void send(SimEntities program, Duration outage) {
-        SimCluster cluster = program.cluster;
-        Function<String, GroupId> groupOf =
-                key -> cluster.view().routing().groupOf(KeySlot.vshardOf(key.getBytes(UTF_8)));
-        String target =
-                IntStream.range(0, 100)
-                        .mapToObj(i -> "t" + i)
-                        .filter(key -> !groupOf.apply(key).equals(groupOf.apply("s")))
-                        .findFirst()
-                        .orElseThrow();
-        program.nodes()
-                .forEach(node -> cluster.prolong(node, groupOf.apply(target), outage.toNanos()));
+    private static Stream<String> keys(String prefix) {
+        return IntStream.iterate(0, i -> i + 1).mapToObj(i -> prefix + i);
+    }
+
+    private static void send(SimEntities program, List<String> senders, String target) {
         program.run(_ ->
                 program.call(
                         false,
-                        node ->
-                                node.process()
-                                        .join(
-                                                CompletableFuture.allOf(
-                                                        IntStream.iterate(0, i -> i + 1)
-                                                                .mapToObj(i -> "s" + i)
-                                                                .filter(key ->
-                                                                        groupOf.apply(key)
-                                                                                .equals(
-                                                                                        groupOf
-                                                                                                .apply(
-                                                                                                        "s")))
-                                                                .limit(SENDERS)
-                                                                .map(key ->
-                                                                        node.entities()
-                                                                                .ref(BOX, key)
-                                                                                .askAsync(
-                                                                                        new Send(
-                                                                                                target)))
-                                                                .toArray(
-                                                                        CompletableFuture<?>[]
-                                                                                ::new)))));
-        cluster.simulation().run(Duration.ofMillis(500));
-        program.effects =
-                (revision, _, _) ->
-                        marks.putIfAbsent(revision.micros(), cluster.simulation().trueTimeMicros());
-        cluster.simulation().run(outage);
-        program.awaitOutboxes();
-        program.run(
-                client -> assertThat(client.ask(BOX, target, new Add())).isEqualTo(SENDERS + 1));
+                        node -> {
+                            List<CompletableFuture<Long>> replies =
+                                    senders.stream()
+                                            .map(key ->
+                                                    node.entities()
+                                                            .ref(BOX, key)
+                                                            .askAsync(new Send(target)))
+                                            .toList();
+                            return replies.stream().map(node.process()::join).toList();
+                        }));
+    }
+
+    @Test
+    void deliveriesThatHaveTimedOutAreRetriedSoon() {
+        new Outage(Obstacle.LOCKED_TARGET, 50, 1).run(1);
+        assertThat(delay).isLessThan(Duration.ofSeconds(12));
+    }
+
+    @Test
+    void theBackoffInAnOutageGrowsWithItsLengthAndStaysBelowHalfOfIt() {
+        new Outage(Obstacle.SILENT_GROUP, 140, 1).run(1);
+        assertThat(delay).isLessThan(Duration.ofSeconds(75));
+        assertThat(marks).hasSizeLessThan(15);
     }
 
     @Test
     void aShortPauseFailsOnlyTheRunningDelivery() {
-        new Outage(Duration.ofSeconds(5)).run(1);
+        new Outage(Obstacle.SILENT_GROUP, 5, SENDERS).run(1);
         assertThat(marks.size()).isLessThan(SENDERS);
     }
 
     @Test
     void anOutageFailsAllQueuesButFewAtATime() {
-        new Outage(Duration.ofSeconds(9)).run(1);
+        new Outage(Obstacle.SILENT_GROUP, 9, SENDERS).run(1);
         assertThat(marks.size()).isGreaterThan(SENDERS);
         assertThat(
                         marks.values().stream()

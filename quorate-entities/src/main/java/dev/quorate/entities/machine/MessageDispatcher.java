@@ -3,6 +3,7 @@ package dev.quorate.entities.machine;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.entity.wire.Deferral;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityRequest.Outbox.Action;
 import dev.quorate.kv.keyspace.EntityName;
@@ -50,6 +51,7 @@ final class MessageDispatcher {
     private static final long PAUSE_NANOS = 100_000_000;
 
     private static final String LATE = "its handler has not returned in time";
+    private static final String SILENT = "the group of its target does not reply";
     private static final long BUSY = Long.MAX_VALUE;
     private static final int TICKETS_MIN = 16;
 
@@ -73,8 +75,8 @@ final class MessageDispatcher {
     /// locks would reach their deadlines together, so they wait here.
     private final Set<Integer> locked = new HashSet<>();
 
-    /// The groups of targets whose last delivery has failed, with the cause once they are down.
-    private final Map<GroupId, String> suspects = new HashMap<>();
+    /// The groups of targets whose last delivery has failed.
+    private final Map<GroupId, Suspect> suspects = new HashMap<>();
 
     /// The queues whose handlers have exceeded the short deadline.
     private final Map<EntityName, Late> slow = new HashMap<>();
@@ -83,6 +85,9 @@ final class MessageDispatcher {
     private long wakeUpNanos = BUSY;
 
     private record Late(MessageDelivery run, long sinceNanos) {}
+
+    /// @param isDown whether [#PROBES_MAX] probes have failed
+    private record Suspect(long sinceNanos, boolean isDown) {}
 
     private record GroupPair(GroupId source, GroupId target) {}
 
@@ -149,8 +154,8 @@ final class MessageDispatcher {
 
     /// @param reserved slots for which earlier routes wait
     private void plan(Route route, Set<Integer> reserved, List<Runnable> actions) {
-        String down = suspects.get(route.groups.target());
-        if (down == null) {
+        Suspect suspect = suspects.get(route.groups.target());
+        if (suspect == null) {
             parkHung(route, actions);
             List<Ticket> tickets = take(route, reserved);
             if (!tickets.isEmpty()) {
@@ -166,13 +171,14 @@ final class MessageDispatcher {
                 routes.putLast(route.groups, route);
                 actions.add(() -> submit(batch));
             }
-        } else if (!down.isEmpty()) {
-            failSome(route, down, actions);
+        } else if (suspect.isDown()) {
+            long outageMicros = (scheduler.nanos() - suspect.sinceNanos()) / 1_000;
+            failSome(route, Deferral.inOutage(SILENT, outageMicros), actions);
         }
     }
 
     /// Gives up tickets for a group that is down, because other targets need them.
-    private void failSome(Route route, String cause, List<Runnable> actions) {
+    private void failSome(Route route, Deferral deferral, List<Runnable> actions) {
         Runnable recorded =
                 () -> {
                     if (route.failing.decrementAndGet() == FAILING_MAX / 2) {
@@ -189,7 +195,7 @@ final class MessageDispatcher {
             if (!next.isObsolete()) {
                 route.failing.incrementAndGet();
                 actions.add(() -> {
-                    var _ = port.fail(next, cause).thenRun(recorded);
+                    var _ = port.defer(next, deferral).thenRun(recorded);
                 });
             }
         }
@@ -371,16 +377,19 @@ final class MessageDispatcher {
             slow.putAll(batch.isSlow() ? Map.of() : hung);
             probes =
                     hung.isEmpty()
-                            && suspects.putIfAbsent(batch.route().groups.target(), "") == null;
+                            && suspects.putIfAbsent(
+                                            batch.route().groups.target(),
+                                            new Suspect(scheduler.nanos(), /* isDown= */ false))
+                                    == null;
         }
 
         for (Ticket one : batch.tickets()) {
             if (!hung.containsKey(one.name())) {
-                fail(one, "the transaction that delivers it has failed: " + failure.getMessage());
+                defer(one, "the transaction that delivers it has failed: " + failure.getMessage());
             } else if (batch.isSlow()) {
                 park(one);
             } else {
-                fail(one, LATE);
+                defer(one, LATE);
             }
         }
         if (probes) {
@@ -396,8 +405,8 @@ final class MessageDispatcher {
         var _ = port.insist(ticket, Action.PARK, Bytes.utf8(LATE));
     }
 
-    private void fail(Ticket ticket, String cause) {
-        var _ = port.fail(ticket, cause);
+    private void defer(Ticket ticket, String cause) {
+        var _ = port.defer(ticket, Deferral.brief(Handlers.shortened(cause)));
     }
 
     /// Reads from a group until it replies, so that no sender is locked in vain. The target's own
@@ -422,7 +431,11 @@ final class MessageDispatcher {
                                 if (isUp) {
                                     suspects.remove(group);
                                 } else if (attempt >= PROBES_MAX) {
-                                    suspects.put(group, "the group of its target does not reply");
+                                    suspects.computeIfPresent(
+                                            group,
+                                            (_, old) ->
+                                                    new Suspect(
+                                                            old.sinceNanos(), /* isDown= */ true));
                                 }
                             }
                             if (!isUp && !port.isClosed()) {

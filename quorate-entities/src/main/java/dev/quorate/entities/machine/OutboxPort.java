@@ -3,6 +3,7 @@ package dev.quorate.entities.machine;
 import dev.quorate.api.Outcome;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.entity.EntityException;
+import dev.quorate.entity.wire.Deferral;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityRequest.Outbox.Action;
 import dev.quorate.entity.wire.EntityResult;
@@ -74,7 +75,10 @@ final class OutboxPort {
         EntityName owner = ticket.name().owner();
         // the result of any attempt counts, but only the first failure
         long dueMicros =
-                action == Action.FAIL || action == Action.PARK ? ticket.head().timerMicros() : 0;
+                switch (action) {
+                    case FAIL, PARK, DEFER -> ticket.head().timerMicros();
+                    case FINISH, STORE, REFUSE, RETRY, DROP -> 0;
+                };
         return submit(
                         new EntityRequest.Outbox(
                                 owner.type(),
@@ -118,6 +122,11 @@ final class OutboxPort {
                                 node.scheduler().after(RETRY_NANOS, () -> insist(attempt, done));
                             }
                         });
+    }
+
+    /// Records a failed attempt that no handler has caused.
+    CompletableFuture<Void> defer(Ticket ticket, Deferral deferral) {
+        return insist(ticket, Action.DEFER, deferral.encode());
     }
 
     /// Records a failed attempt.

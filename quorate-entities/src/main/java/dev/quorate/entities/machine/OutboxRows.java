@@ -3,6 +3,7 @@ package dev.quorate.entities.machine;
 import dev.quorate.entities.machine.OutboxLayout.Queue;
 import dev.quorate.entities.machine.OutboxLayout.Usage;
 import dev.quorate.entity.EntityLimits;
+import dev.quorate.entity.wire.Deferral;
 import dev.quorate.entity.wire.TimerFailure;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.EntityHead;
@@ -125,14 +126,26 @@ record OutboxRows(EntityStore store) {
     ///
     /// @param parks whether it waits for an operator instead
     void fail(EntityName item, String cause, boolean parks, long micros) {
+        fail(item, cause, parks, Cell.NEVER, micros);
+    }
+
+    /// Records a failure that no handler has caused.
+    void defer(EntityName item, Deferral deferral, long micros) {
+        long latestMicros = micros + deferral.backoffMicrosMax();
+        fail(item, deferral.cause(), /* parks= */ false, latestMicros, micros);
+    }
+
+    private void fail(
+            EntityName item, String cause, boolean parks, long latestMicros, long micros) {
         OutboxEntry entry = Objects.requireNonNull(first(item));
         Queue queue = OutboxLayout.isQueue(item) ? Queue.in(store.head(item)) : null;
         TimerFailure failure =
                 TimerFailure.after(
-                        queue == null ? entry.failure() : queue.failure(),
-                        entry.createdMicros(),
-                        micros,
-                        cause);
+                                queue == null ? entry.failure() : queue.failure(),
+                                entry.createdMicros(),
+                                micros,
+                                cause)
+                        .retriedBy(latestMicros);
         long dueMicros = another(store.head(item), parks ? Cell.NEVER : failure.retryMicros());
         put(
                 item,

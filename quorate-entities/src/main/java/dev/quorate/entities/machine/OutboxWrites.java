@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.RefusalHandler;
+import dev.quorate.entity.wire.Deferral;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.kv.keyspace.EntityName;
@@ -70,6 +71,10 @@ final class OutboxWrites {
             case FAIL, PARK -> {
                 boolean parks = request.action() == EntityRequest.Outbox.Action.PARK;
                 rows.fail(item, content.toUtf8(), parks, micros);
+                return result;
+            }
+            case DEFER -> {
+                rows.defer(item, Deferral.decode(content), micros);
                 return result;
             }
             case RETRY -> {

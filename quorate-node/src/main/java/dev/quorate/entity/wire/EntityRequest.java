@@ -115,7 +115,9 @@ public sealed interface EntityRequest {
             RETRY,
             /// Removes a task, an item that is kept aside, or the first message of a queue that
             /// fails.
-            DROP
+            DROP,
+            /// Records the [Deferral] in the content, and retries within its time.
+            DEFER
         }
 
         /// Whether it may run a handler of the entity.

@@ -28,6 +28,11 @@ public record TimerFailure(int attempts, long dueMicros, long retryMicros, Strin
                 cause.substring(0, Math.min(cause.length(), CAUSE_LENGTH_MAX)));
     }
 
+    /// The same failure with an attempt no later than at this log time.
+    public TimerFailure retriedBy(long micros) {
+        return new TimerFailure(attempts, dueMicros, Math.min(retryMicros, micros), cause);
+    }
+
     /// The value of its row.
     public Bytes encode() {
         return new BytesWriter().i32(attempts).i64(dueMicros).i64(retryMicros).text(cause).finish();

@@ -1,10 +1,12 @@
 package dev.quorate.coordination;
 
 import dev.quorate.metadata.QueuedClaim;
+import dev.quorate.metadata.RegistryKey;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Gets a holding in the registry: a lock, a candidacy or an announcement. If the session ends
 /// meanwhile, the call queues again.
@@ -82,6 +84,11 @@ final class ClaimSteps implements PendingCall.Steps {
             session.end(claim);
         }
         return call.isFinished();
+    }
+
+    @Override
+    public @Nullable RegistryKey awaitedQueue() {
+        return claim.state == RegistryClaim.State.OWNED ? claim.queue() : null;
     }
 
     private void decide() {

@@ -7,6 +7,7 @@ import dev.quorate.metadata.DescriptorTable;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
+import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.SequenceEntries;
 import dev.quorate.types.Moment;
 import java.time.Duration;
@@ -31,12 +32,10 @@ public final class Coordinator implements CoordinationMachine {
     private static final int RELEASES_MAX = 2_000;
     private static final int BLOCKS_UNSWEPT = 64;
 
-    private record Running(PendingCall call, PendingCall.Steps steps) {}
-
     private final long originNanos;
     private final CoordinationContext context;
     private final RegistrySession session;
-    private final Map<Long, Running> calls = new TreeMap<>();
+    private final RunningCalls calls;
     private final Map<DescriptorId, HeldDescriptor> descriptors = new TreeMap<>();
     private final Map<Long, HeldDescriptor> leases = new TreeMap<>();
     private final Map<String, SequenceAllocator> allocators = new TreeMap<>();
@@ -58,7 +57,8 @@ public final class Coordinator implements CoordinationMachine {
             Consumer<CoordinationEffect> effects) {
         originNanos = now.nanos();
         context = new CoordinationContext(self, random, effects);
-        session = new RegistrySession(context);
+        calls = new RunningCalls(context);
+        session = new RegistrySession(context, calls::queueChanged);
     }
 
     /// A limit in nanoseconds, between zero and a value that can be added to any time.
@@ -91,8 +91,7 @@ public final class Coordinator implements CoordinationMachine {
                     case CoordinationCall.Lock lock -> ClaimSteps.of(context, session, call, lock);
                     case CoordinationCall.Enlist enlist ->
                             ClaimSteps.of(context, session, call, enlist);
-                    case CoordinationCall.AwaitFirst(long holding) ->
-                            () -> awaitFirst(call, holding);
+                    case CoordinationCall.AwaitFirst(long holding) -> awaitFirst(call, holding);
                     case CoordinationCall.AwaitBarrier barrier ->
                             new BarrierSteps(context, session, call, barrier);
                     case CoordinationCall.Drain drain -> new DrainSteps(context, call, drain);
@@ -116,18 +115,29 @@ public final class Coordinator implements CoordinationMachine {
                     case CoordinationCall.Close _ -> close(call);
                 };
         if (!call.isFinished()) {
-            calls.put(id, new Running(call, steps));
+            calls.add(call, steps);
             context.wake();
         }
     }
 
-    private boolean awaitFirst(PendingCall call, long holding) {
-        if (isFirst(holding)) {
-            call.finish(PendingCall.DONE);
-        } else if (!isHeld(holding) || context.isDue(call.untilNanos)) {
-            call.finish(PendingCall.MISSED);
-        }
-        return call.isFinished();
+    private PendingCall.Steps awaitFirst(PendingCall call, long holding) {
+        return new PendingCall.Steps() {
+            @Override
+            public boolean advance() {
+                if (isFirst(holding)) {
+                    call.finish(PendingCall.DONE);
+                } else if (!isHeld(holding) || context.isDue(call.untilNanos)) {
+                    call.finish(PendingCall.MISSED);
+                }
+                return call.isFinished();
+            }
+
+            @Override
+            public @Nullable RegistryKey awaitedQueue() {
+                RegistryClaim claim = session.held(holding);
+                return claim == null ? null : claim.queue();
+            }
+        };
     }
 
     private SequenceAllocator allocator(String name) {
@@ -188,11 +198,7 @@ public final class Coordinator implements CoordinationMachine {
         call.mayHaveEffect = true;
         PendingCall.Steps steps =
                 () -> {
-                    if ((proposal == null || proposal.advance())
-                            && calls.values().stream()
-                                    .noneMatch(other ->
-                                            other.call.scope == call.scope
-                                                    && other.call.id != call.id)) {
+                    if ((proposal == null || proposal.advance()) && !calls.hasOthersLike(call)) {
                         call.finish(PendingCall.DONE);
                     }
                     return call.expire();
@@ -206,9 +212,7 @@ public final class Coordinator implements CoordinationMachine {
     /// @return the entry that releases the scope's holdings in group 0; null if there are none
     private @Nullable MetadataEntry shut(CoordinationCall.Scope scope, String why) {
         closed.put(scope, why);
-        calls.values().stream()
-                .filter(running -> running.call.scope == scope)
-                .forEach(running -> running.call.fail(stopping(why)));
+        calls.fail(scope, stopping(why));
         return switch (scope) {
             case ENTRIES -> null;
             case SESSION -> session.close();
@@ -232,11 +236,7 @@ public final class Coordinator implements CoordinationMachine {
 
     /// Fails a call now, unless it has finished. What it has begun is withdrawn in the background.
     public void cancel(long id, String why) {
-        Running running = calls.get(id);
-        if (running != null) {
-            running.call.fail(stopping(why));
-            context.wake();
-        }
+        calls.fail(id, stopping(why));
     }
 
     /// Ends all calls and holdings, and proposes nothing any more.
@@ -259,7 +259,7 @@ public final class Coordinator implements CoordinationMachine {
             session.advance();
             advanceLeases();
             allocators.values().removeIf(SequenceAllocator::advance);
-            calls.values().removeIf(running -> running.steps.advance());
+            calls.advance();
         }
     }
 

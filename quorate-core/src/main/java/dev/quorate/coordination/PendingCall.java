@@ -1,6 +1,8 @@
 package dev.quorate.coordination;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.metadata.RegistryKey;
+import org.jspecify.annotations.Nullable;
 
 /// A call in progress: its deadline, and its one result.
 final class PendingCall {
@@ -17,6 +19,12 @@ final class PendingCall {
         ///
         /// @return whether nothing is left to do
         boolean advance();
+
+        /// The queue for which the steps wait, if only its change or the call's limit can let them
+        /// continue; otherwise null.
+        default @Nullable RegistryKey awaitedQueue() {
+            return null;
+        }
     }
 
     final long id;

@@ -47,14 +47,22 @@ final class RegistryClaim {
         this.untilNanos = untilNanos;
     }
 
-    /// Creates the value, or checks that it is still owned.
+    /// Its kind and name.
+    RegistryKey queue() {
+        return new RegistryKey(key.kind(), key.name(), "");
+    }
+
+    /// Whether the view has the value that it has created.
+    boolean isStillOwned() {
+        RegistryValue value = context.view.registry().value(key);
+        return value != null && value.createdIndex() == token;
+    }
+
+    /// Takes the next step in creating the value.
     ///
     /// @return false if the claim must end
-    boolean advance(boolean hasSession) {
+    boolean create(boolean hasSession) {
         RegistryValue value = context.view.registry().value(key);
-        if (state == State.OWNED) {
-            return value != null && value.createdIndex() == token;
-        }
         if (hasSession && value != null) {
             state = State.OWNED;
             token = value.createdIndex();

@@ -6,13 +6,17 @@ import static dev.quorate.coordination.CoordinationContext.SECOND_NANOS;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
+import dev.quorate.metadata.RegistryTable;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.types.Bytes;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// This node's session in group 0, and the values that it owns. Renewed only while there are any.
@@ -27,6 +31,13 @@ final class RegistrySession {
     private final CoordinationContext context;
     // in the order of the calls, which becomes the order of the queues
     private final Map<RegistryKey, RegistryClaim> claims = new LinkedHashMap<>();
+    private final Set<RegistryClaim> creating = new LinkedHashSet<>();
+
+    /// The owned claims of each queue. They are checked only when it changes.
+    private final Map<RegistryKey, Set<RegistryClaim>> owned = new TreeMap<>();
+
+    private final Consumer<RegistryKey> changedQueues;
+    private RegistryTable seen = RegistryTable.EMPTY;
     private final Map<Long, RegistryClaim> holdings = new TreeMap<>();
     private final Map<RegistryKey, RetriedProposal> removals = new TreeMap<>();
     private Validity validity = Validity.NONE;
@@ -35,8 +46,10 @@ final class RegistrySession {
     private long sweepNanos;
     private boolean wasUsed;
 
-    RegistrySession(CoordinationContext context) {
+    /// @param changedQueues gets each queue in which an owned claim may have ended, or become first
+    RegistrySession(CoordinationContext context, Consumer<RegistryKey> changedQueues) {
         this.context = context;
+        this.changedQueues = changedQueues;
     }
 
     /// Begins to create a value.
@@ -47,6 +60,7 @@ final class RegistrySession {
                 new RegistryClaim(
                         context, new RegistryKey(kind, name, member), content, untilNanos);
         claims.put(claim.key, claim);
+        creating.add(claim);
         wasUsed = true;
         context.wake();
         return claim;
@@ -69,6 +83,11 @@ final class RegistrySession {
     void end(RegistryClaim claim) {
         if (claims.remove(claim.key) == null) {
             return;
+        }
+        if (!creating.remove(claim)) {
+            owned.computeIfPresent(
+                    claim.queue(), (_, own) -> own.remove(claim) && own.isEmpty() ? null : own);
+            changedQueues.accept(claim.queue());
         }
         claim.state = RegistryClaim.State.ENDED;
         if (holdings.remove(claim.holding) != null) {
@@ -94,9 +113,28 @@ final class RegistrySession {
         sweep();
         removals.values().removeIf(RetriedProposal::advance);
         boolean hasSession = validity.holds(context);
-        for (RegistryClaim claim : List.copyOf(claims.values())) {
-            if (!claim.advance(hasSession)) {
+        checkChangedQueues();
+        for (RegistryClaim claim : List.copyOf(creating)) {
+            if (!claim.create(hasSession)) {
                 end(claim);
+            } else if (claim.state == RegistryClaim.State.OWNED) {
+                creating.remove(claim);
+                owned.computeIfAbsent(claim.queue(), _ -> new LinkedHashSet<>()).add(claim);
+            }
+        }
+    }
+
+    private void checkChangedQueues() {
+        RegistryTable before = seen;
+        seen = context.view.registry();
+        if (!owned.isEmpty()) {
+            for (RegistryKey queue : seen.queuesChangedSince(before)) {
+                for (RegistryClaim claim : List.copyOf(owned.getOrDefault(queue, Set.of()))) {
+                    if (!claim.isStillOwned()) {
+                        end(claim);
+                    }
+                }
+                changedQueues.accept(queue);
             }
         }
     }
@@ -135,11 +173,9 @@ final class RegistrySession {
     }
 
     private void refuseNewClaims(CallResult.Refused refusal) {
-        for (RegistryClaim claim : List.copyOf(claims.values())) {
-            if (claim.state == RegistryClaim.State.CREATING) {
-                claim.failure = refusal;
-                end(claim);
-            }
+        for (RegistryClaim claim : List.copyOf(creating)) {
+            claim.failure = refusal;
+            end(claim);
         }
     }
 

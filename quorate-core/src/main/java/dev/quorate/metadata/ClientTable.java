@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -68,8 +69,25 @@ public final class ClientTable {
     }
 
     private record Sessions(
-            SortedTable<Long, ClaimSession> byId, SortedTable<Long, Long> byNonce, long lastId) {
-        static final Sessions NONE = new Sessions(SortedTable.empty(), SortedTable.empty(), 0);
+            SortedTable<Long, ClaimSession> byId,
+            SortedTable<Long, Long> byNonce,
+            SortedTable<Key, Key> ends,
+            long lastId) {
+        static final Sessions NONE =
+                new Sessions(SortedTable.empty(), SortedTable.empty(), SortedTable.empty(), 0);
+
+        static Key endOf(ClaimSession session) {
+            return Key.ofNumber(session.expiresAtMicros(), session.id());
+        }
+
+        /// Most changes of a session leave its end as it is.
+        SortedTable<Key, Key> endsWith(ClaimSession next) {
+            ClaimSession old = byId.get(next.id());
+            if (old != null && old.expiresAtMicros() == next.expiresAtMicros()) {
+                return ends;
+            }
+            return (old == null ? ends : ends.without(endOf(old))).with(endOf(next), endOf(next));
+        }
     }
 
     private record Claims(
@@ -77,11 +95,27 @@ public final class ClientTable {
         static final Claims NONE = new Claims(SortedTable.empty(), SortedTable.empty());
     }
 
+    private record HoldEnd(long micros, Key holder) implements Comparable<HoldEnd> {
+        static final HoldEnd FIRST = new HoldEnd(Long.MIN_VALUE, Key.ofHolder("", ""));
+
+        static HoldEnd of(TimedHold hold) {
+            return new HoldEnd(hold.endsAtMicros(), Key.ofHolder(hold.name(), hold.holder()));
+        }
+
+        @Override
+        public int compareTo(HoldEnd other) {
+            int order = Long.compare(micros, other.micros);
+            return order != 0 ? order : holder.compareTo(other.holder);
+        }
+    }
+
     private record Holds(
             SortedTable<Key, TimedHold> byHolder,
             SortedTable<Key, TimedHold> byAge,
+            SortedTable<HoldEnd, TimedHold> byEnd,
             long forgottenMicros) {
-        static final Holds NONE = new Holds(SortedTable.empty(), SortedTable.empty(), 0);
+        static final Holds NONE =
+                new Holds(SortedTable.empty(), SortedTable.empty(), SortedTable.empty(), 0);
 
         /// The newest of a name comes first.
         static Key ageOf(TimedHold hold) {
@@ -125,6 +159,17 @@ public final class ClientTable {
     /// All sessions, by id.
     public List<ClaimSession> sessions() {
         return sessions.byId.values();
+    }
+
+    /// The sessions that have expired at a log time, by id.
+    public List<ClaimSession> sessionsExpiredAt(long micros) {
+        return sessions
+                .ends
+                .valuesFrom(Key.ofNumber(Long.MIN_VALUE, 0), end -> end.major <= micros)
+                .stream()
+                .map(end -> Objects.requireNonNull(session(end.minor)))
+                .sorted(Comparator.comparingLong(ClaimSession::id))
+                .toList();
     }
 
     /// The highest id so far. A missing session up to it has ended.
@@ -185,6 +230,13 @@ public final class ClientTable {
         return holds.byHolder.values();
     }
 
+    /// The timed locks that have ended at a log time, by name and holder.
+    public List<TimedHold> holdsEndedAt(long micros) {
+        return holds.byEnd.valuesFrom(HoldEnd.FIRST, hold -> !hold.isHeld(micros)).stream()
+                .sorted(Comparator.comparing(TimedHold::name).thenComparing(TimedHold::holder))
+                .toList();
+    }
+
     /// What all users take.
     public Usage usage() {
         return quotas.all;
@@ -200,8 +252,8 @@ public final class ClientTable {
     /// @param endedMicros timed locks that have ended by then do not count
     double used(long endedMicros) {
         Quotas live = quotas;
-        for (TimedHold hold : holds()) {
-            live = hold.isHeld(endedMicros) ? live : live.plus(hold.user(), 0, -hold.bytes());
+        for (TimedHold hold : holdsEndedAt(endedMicros)) {
+            live = live.plus(hold.user(), 0, -hold.bytes());
         }
         double fullest = live.all.part();
         for (Usage user : live.byUser.values()) {
@@ -219,6 +271,7 @@ public final class ClientTable {
                         isNew
                                 ? sessions.byNonce.with(session.nonce(), session.id())
                                 : sessions.byNonce,
+                        sessions.endsWith(session),
                         Math.max(sessions.lastId, session.id())),
                 claims,
                 holds,
@@ -228,7 +281,10 @@ public final class ClientTable {
     /// A copy in which the ids up to this one are used.
     public ClientTable withLastSession(long id) {
         return new ClientTable(
-                new Sessions(sessions.byId, sessions.byNonce, id), claims, holds, quotas);
+                new Sessions(sessions.byId, sessions.byNonce, sessions.ends, id),
+                claims,
+                holds,
+                quotas);
     }
 
     /// A copy without an existing session and its claims.
@@ -241,6 +297,7 @@ public final class ClientTable {
                 new Sessions(
                         sessions.byId.without(session.id()),
                         sessions.byNonce.without(session.nonce()),
+                        sessions.ends.without(Sessions.endOf(session)),
                         sessions.lastId),
                 rest.claims,
                 holds,
@@ -275,15 +332,17 @@ public final class ClientTable {
 
     /// A copy with a new timed lock, or with another end of an existing one.
     public ClientTable with(TimedHold hold) {
-        boolean isNew = hold(hold.name(), hold.holder()) == null;
+        TimedHold old = hold(hold.name(), hold.holder());
         return new ClientTable(
                 sessions,
                 claims,
                 new Holds(
                         holds.byHolder.with(Key.ofHolder(hold.name(), hold.holder()), hold),
                         holds.byAge.with(Holds.ageOf(hold), hold),
+                        (old == null ? holds.byEnd : holds.byEnd.without(HoldEnd.of(old)))
+                                .with(HoldEnd.of(hold), hold),
                         holds.forgottenMicros),
-                isNew ? quotas.plus(hold.user(), 0, hold.bytes()) : quotas);
+                old == null ? quotas.plus(hold.user(), 0, hold.bytes()) : quotas);
     }
 
     /// A copy without an existing timed lock.
@@ -294,6 +353,7 @@ public final class ClientTable {
                 new Holds(
                         holds.byHolder.without(Key.ofHolder(hold.name(), hold.holder())),
                         holds.byAge.without(Holds.ageOf(hold)),
+                        holds.byEnd.without(HoldEnd.of(hold)),
                         holds.forgottenMicros),
                 quotas.plus(hold.user(), 0, -hold.bytes()));
     }
@@ -312,7 +372,10 @@ public final class ClientTable {
     /// A copy with another [#forgottenMicros].
     public ClientTable withForgotten(long micros) {
         return new ClientTable(
-                sessions, claims, new Holds(holds.byHolder, holds.byAge, micros), quotas);
+                sessions,
+                claims,
+                new Holds(holds.byHolder, holds.byAge, holds.byEnd, micros),
+                quotas);
     }
 
     /// Reports the claims that only one of two tables has.

@@ -11,14 +11,18 @@ import dev.quorate.coordination.CoordinatedNodes.Started;
 import dev.quorate.coordination.CoordinationCall.Close;
 import dev.quorate.coordination.CoordinationCall.Lock;
 import dev.quorate.coordination.CoordinationCall.Scope;
+import dev.quorate.metadata.ClaimSession;
+import dev.quorate.metadata.ClientTable;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryTable;
+import dev.quorate.metadata.TimedHold;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.time.Duration;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class RegistrySessionTest {
@@ -135,5 +139,42 @@ class RegistrySessionTest {
 
         var _ = nodes.one.done(new CoordinationCall.Enlist(QueuedClaim.ELECTION, "e", Bytes.EMPTY));
         assertThat(nodes.view().differsOnlyInLocksFrom(withTable)).isFalse();
+    }
+
+    @Test
+    void theIndexesOfEndsAgreeWithAScan() {
+        Random random = new Random(1);
+        ClientTable table = ClientTable.EMPTY;
+        for (int step = 0; step < 2_000; step++) {
+            long id = 1 + random.nextInt(20);
+            ClaimSession session = table.session(id);
+            TimedHold hold = table.hold("name" + id % 3, "holder" + id);
+            table =
+                    switch (random.nextInt(4)) {
+                        case 0 -> session == null ? table : table.without(session);
+                        case 1 -> hold == null ? table : table.without(hold);
+                        case 2 ->
+                                table.with(
+                                        new ClaimSession(
+                                                id, "u", id, 5_000_000, random.nextInt(10), step));
+                        default ->
+                                table.with(
+                                        new TimedHold(
+                                                "name" + id % 3,
+                                                "holder" + id,
+                                                "u",
+                                                id,
+                                                random.nextInt(10),
+                                                0));
+                    };
+            long micros = random.nextInt(10);
+            assertThat(table.sessionsExpiredAt(micros))
+                    .isEqualTo(
+                            table.sessions().stream()
+                                    .filter(one -> one.expiresAtMicros() <= micros)
+                                    .toList());
+            assertThat(table.holdsEndedAt(micros))
+                    .isEqualTo(table.holds().stream().filter(one -> !one.isHeld(micros)).toList());
+        }
     }
 }

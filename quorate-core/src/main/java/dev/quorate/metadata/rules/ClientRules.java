@@ -31,8 +31,8 @@ public final class ClientRules {
     public static List<MetadataEntry> expired(MetadataView view, long estimateMicros) {
         long nowMicros = Math.max(estimateMicros, view.stampMicros());
         ClientTable table = view.registry().clients();
-        return table.sessions().stream().anyMatch(one -> hasExpired(one, nowMicros))
-                        || table.holds().stream().anyMatch(one -> isObsolete(one, nowMicros))
+        return !table.sessionsExpiredAt(nowMicros).isEmpty()
+                        || !obsoleteHolds(table, nowMicros).isEmpty()
                 ? List.of(new ClientChange.Expire(UnknownFields.NONE))
                 : List.of();
     }
@@ -49,8 +49,8 @@ public final class ClientRules {
         return session.expiresAtMicros() <= nowMicros;
     }
 
-    private static boolean isObsolete(TimedHold hold, long nowMicros) {
-        return !hold.isHeld(nowMicros - TimedHold.KEPT_MICROS);
+    private static List<TimedHold> obsoleteHolds(ClientTable table, long nowMicros) {
+        return table.holdsEndedAt(nowMicros - TimedHold.KEPT_MICROS);
     }
 
     static MetadataOutcome apply(MetadataDraft draft, ClientChange change) {
@@ -216,13 +216,13 @@ public final class ClientRules {
     private static ClientTable expire(ClientTable table, long nowMicros) {
         ClientTable next = table;
         int left = EXPIRIES_MAX;
-        for (ClaimSession session : table.sessions()) {
-            if (hasExpired(session, nowMicros) && left-- > 0) {
+        for (ClaimSession session : table.sessionsExpiredAt(nowMicros)) {
+            if (left-- > 0) {
                 next = next.without(session);
             }
         }
-        for (TimedHold hold : table.holds()) {
-            if (isObsolete(hold, nowMicros) && left-- > 0) {
+        for (TimedHold hold : obsoleteHolds(table, nowMicros)) {
+            if (left-- > 0) {
                 next = next.without(hold);
             }
         }

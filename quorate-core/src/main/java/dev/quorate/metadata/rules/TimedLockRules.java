@@ -31,10 +31,8 @@ final class TimedLockRules {
         boolean isShareFull =
                 table.usage(user).bytes() + bytes > ClientTable.BYTES_MAX / ClientTable.SHARES;
         List<TimedHold> ended =
-                table.holds().stream()
-                        .filter(one ->
-                                !one.isHeld(draft.nowMicros)
-                                        && (!isShareFull || one.user().equals(user)))
+                table.holdsEndedAt(draft.nowMicros).stream()
+                        .filter(one -> !isShareFull || one.user().equals(user))
                         .sorted(Comparator.comparingLong(TimedHold::endsAtMicros))
                         .toList();
         ClientTable next = table;

@@ -227,7 +227,8 @@ abstract class LinksContract {
 
         // then
         await().atMost(TIMEOUT).until(() -> !one.events().down.isEmpty());
-        assertThat(one.events().down.getFirst()).startsWith("n2: no packets from n2 for");
+        assertThat(one.events().down.getFirst())
+                .matches("n2: no (packets from n2|keepalive was answered) for .*");
         release.countDown();
     }
 

@@ -24,4 +24,9 @@ public interface Carrier {
 
     /// Closes the connection and sends the reason to the peer. Harmless when repeated.
     void close(RefusalCode code, String sentence);
+
+    /// Whether the peer can discard the connection without this side's learning of it in time.
+    default boolean mayEndUnnoticed() {
+        return false;
+    }
 }

@@ -68,6 +68,7 @@ public final class DialedConnection {
     private boolean stale;
     private @Nullable ScheduledFuture<?> keepalive;
     private JournalPosition sentJournal = JournalPosition.UNKNOWN;
+    private @Nullable SilenceWatch silence;
     private boolean pinging;
     private long pingedNanos;
     private volatile long rttMicros;
@@ -255,10 +256,16 @@ public final class DialedConnection {
         }
         state = State.UP;
         sendJournalPosition();
+        if (up().mayEndUnnoticed()) {
+            silence =
+                    new SilenceWatch(
+                            context.options().timing().idle().toNanos(), System.nanoTime());
+        }
         long millis = context.options().timing().keepalive().toMillis();
         keepalive =
                 dialler.loop()
-                        .scheduleAtFixedRate(this::ping, millis, millis, TimeUnit.MILLISECONDS);
+                        .scheduleAtFixedRate(
+                                this::keepAlive, millis, millis, TimeUnit.MILLISECONDS);
         owner.up(this);
         ping();
     }
@@ -325,6 +332,15 @@ public final class DialedConnection {
         up().openLanes();
     }
 
+    private void keepAlive() {
+        String cause = silence == null ? "" : silence.check(System.nanoTime());
+        if (cause.isEmpty()) {
+            ping();
+        } else {
+            close(CloseReason.CLOSED, RefusalCode.TIMEOUT, cause);
+        }
+    }
+
     /// Sends an empty frame, which the peer echoes. The keepalives of QUIC and TCP do not measure
     /// what is needed here.
     private void ping() {
@@ -353,6 +369,9 @@ public final class DialedConnection {
 
     private void echoed() {
         rttMicros = Math.max(1, (System.nanoTime() - pingedNanos) / 1_000);
+        if (silence != null) {
+            silence.echoed(System.nanoTime());
+        }
         owner.echoed(this);
     }
 

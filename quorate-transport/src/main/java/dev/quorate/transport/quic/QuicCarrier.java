@@ -110,6 +110,11 @@ public final class QuicCarrier extends ChannelInboundHandlerAdapter implements C
     }
 
     @Override
+    public boolean mayEndUnnoticed() {
+        return true;
+    }
+
+    @Override
     public void close(RefusalCode code, String sentence) {
         closed = true;
         QuicChannel open = channel;

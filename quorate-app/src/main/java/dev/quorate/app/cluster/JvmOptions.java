@@ -12,7 +12,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Chooses the heap and the collector of a JVM that runs `quorate` (docs/adr/0059).
+/// Chooses the heap, the collector and the JIT options of a JVM that runs `quorate`
+/// (docs/adr/0059).
 public final class JvmOptions {
     private static final long MIB = 1 << 20;
     private static final long COMMAND_HEAP = 1_024 * MIB;
@@ -31,6 +32,11 @@ public final class JvmOptions {
     private static final long HUGE_PAGES_HEAP_MIN = 2_048 * MIB;
 
     private static final String HUGE_PAGES = "UseTransparentHugePages";
+
+    /// With its default limits on inlining, the JIT takes almost twice the CPU time in the first
+    /// minute of load, and the code is no faster.
+    static final List<String> JIT =
+            List.of("-XX:FreqInlineSize=60", "-XX:MaxInlineLevel=6", "-XX:InlineSmallCode=600");
 
     private static final String SERIAL = "-XX:+UseSerialGC";
 
@@ -74,7 +80,18 @@ public final class JvmOptions {
                 && !inherited.contains(HUGE_PAGES)) {
             options.add("-XX:+" + HUGE_PAGES);
         }
+        options.addAll(jitOptions(inherited));
         return options;
+    }
+
+    /// Those that the environment does not set. Other JVMs than HotSpot's server JVM lack them.
+    private static List<String> jitOptions(String inherited) {
+        String jvm = System.getProperty("java.vm.name", "");
+        return JIT.stream()
+                .filter(option ->
+                        jvm.contains("Server VM")
+                                && !inherited.contains(option.substring(0, option.indexOf('='))))
+                .toList();
     }
 
     private static List<String> options(OptionalLong chosen, long heap, List<String> collector) {

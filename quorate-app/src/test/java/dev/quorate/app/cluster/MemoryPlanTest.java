@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,19 +88,22 @@ class MemoryPlanTest {
     void theHeapFollowsTheFile(String text) throws IOException {
         Files.writeString(directory.resolve(QuorateConfig.FILE), text);
         assertThat(JvmOptions.of(List.of("start", "--dir=" + directory), "", ""))
-                .containsExactly("-XX:+UseSerialGC", "-Xmx384m");
+                .containsExactlyElementsOf(withJit("-XX:+UseSerialGC", "-Xmx384m"));
     }
 
     @Test
     void optionsOfTheUserAreNotContradicted() {
         List<String> start = List.of("start", "--dir", directory.toString());
         assertThat(JvmOptions.of(start, "-Xmx1g -Xmx16G", "-XX:-UseTransparentHugePages"))
-                .containsExactly("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50");
+                .containsExactlyElementsOf(withJit("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50"));
+        assertThat(JvmOptions.of(start, "", "-XX:FreqInlineSize=325"))
+                .contains("-XX:MaxInlineLevel=6")
+                .noneMatch(option -> option.contains("FreqInlineSize"));
         assertThat(JvmOptions.of(start, "-Xmx4g", "-XX:+UseZGC"))
                 .isEqualTo(
                         HostMachine.hasHugePages()
-                                ? List.of("-XX:+UseTransparentHugePages")
-                                : List.of());
+                                ? withJit("-XX:+UseTransparentHugePages")
+                                : withJit());
         assertThat(JvmOptions.of(List.of("status"), "-XX:+UseG1GC", ""))
                 .containsExactly("-Xmx1024m");
     }
@@ -144,5 +148,9 @@ class MemoryPlanTest {
 
     private static MemoryPlan plan(long total, long heap, long store) {
         return new MemoryPlan(total * MIB, heap * MIB, store * MIB);
+    }
+
+    private static List<String> withJit(String... options) {
+        return Stream.concat(Stream.of(options), JvmOptions.JIT.stream()).toList();
     }
 }

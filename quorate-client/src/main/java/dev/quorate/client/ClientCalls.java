@@ -1,7 +1,5 @@
 package dev.quorate.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.quorate.client.core.CallEnd;
 import dev.quorate.client.core.ClientCommand;
 import dev.quorate.client.core.ClientCore;
@@ -48,8 +46,13 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
 
     /// Refuses a text that UTF-8 would turn into another one.
     static String requireText(String text) {
-        if (!UTF_8.newEncoder().canEncode(text)) {
-            throw new IllegalArgumentException("a name, key or value has half of a surrogate pair");
+        for (int at = 0; at < text.length(); ) {
+            int point = text.codePointAt(at);
+            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+                throw new IllegalArgumentException(
+                        "a name, key or value has half of a surrogate pair");
+            }
+            at += Character.charCount(point);
         }
         return text;
     }

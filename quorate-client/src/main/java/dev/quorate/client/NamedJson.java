@@ -12,6 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A value under the simple name of its class. It is decoded only as a class that the caller names.
 record NamedJson(String name, String json, MessageCodec codec) {
+    private static final ClassValue<Optional<Type>> REPLY_TYPES =
+            new ClassValue<>() {
+                @Override
+                protected Optional<Type> computeValue(Class<?> message) {
+                    return Optional.ofNullable(replyTypeIn(message));
+                }
+            };
+
     /// The value, if it has this class, or one that this sealed interface permits.
     <T> Optional<T> as(Class<T> type) {
         if (type.getSimpleName().equals(name)) {
@@ -25,7 +33,7 @@ record NamedJson(String name, String json, MessageCodec codec) {
 
     /// The type `R` of a class that implements `Message<R>`.
     static Type replyTypeOf(Class<?> message) {
-        Type reply = replyTypeIn(message);
+        Type reply = REPLY_TYPES.get(message).orElse(null);
         if (reply == null || reply instanceof TypeVariable) {
             throw new IllegalArgumentException(
                     message.getName()

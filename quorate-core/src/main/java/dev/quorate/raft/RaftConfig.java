@@ -63,7 +63,8 @@ public record RaftConfig(
         /// The difference allows the rates of both clocks to be off by [#CLOCK_DRIFT_PERCENT_MAX]
         /// in opposite directions (thesis §6.4.1, rule R11).
         public Duration lease() {
-            return election.multipliedBy(9).dividedBy(10);
+            // each heartbeat needs it, and the arithmetic of Duration uses BigDecimal
+            return Duration.ofNanos(election.toNanos() - Math.ceilDiv(election.toNanos(), 10));
         }
 
         /// Maximum difference between wall clocks that count as correct, in microseconds. A

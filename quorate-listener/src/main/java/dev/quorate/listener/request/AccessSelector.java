@@ -168,7 +168,8 @@ public record AccessSelector(List<String> keys, List<String> channels, List<Stri
                             .formatted(spec.name(), QUORATE));
         }
         for (GuardedName guarded : GuardedName.of(spec, request)) {
-            if (!matches(keys, guarded.isWritten() ? "%W~" : "%R~", guarded.name())) {
+            if (!keys.equals(EVERYTHING.keys)
+                    && !matches(keys, guarded.isWritten() ? "%W~" : "%R~", guarded.name())) {
                 return AccessRules.denied(
                         guarded.name().toUtf8(), guarded.isWritten() ? "write" : "read");
             }

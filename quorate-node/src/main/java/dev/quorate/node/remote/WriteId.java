@@ -7,8 +7,10 @@ import dev.quorate.types.Checksums;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The identity of a client's write, equal at every attempt and on every node (rule C1).
 ///
@@ -26,16 +28,44 @@ public record WriteId(long high, long low, long number, long expiresAtMicros, St
     /// A group keeps each result until its expiry, in memory that all writers share.
     static final long LIFE_MICROS_MAX = 300_000_000;
 
+    /// All writes of a series have one id, whose hash is worth keeping.
+    private static final AtomicReferenceArray<@Nullable Origin> RECENT =
+            new AtomicReferenceArray<>(256);
+
+    private static final int RECENT_BYTES_MAX = 64;
+
+    /// What follows from a user and its id.
+    ///
+    /// @param client null unless the id names one
+    private record Origin(String user, Bytes id, long high, long low, @Nullable String client) {
+        static Origin of(String user, Bytes id) {
+            ByteBuffer hash =
+                    Checksums.sha256(new BytesWriter().text(user).bytes(id).finish()).asBuffer();
+            Matcher client = OF_CLIENT.matcher(id.toUtf8());
+            return new Origin(
+                    user,
+                    id,
+                    hash.getLong(),
+                    hash.getLong(),
+                    client.matches() ? user + " " + client.group(1) : null);
+        }
+    }
+
     /// The identity of a user's write. No other user's id gives the same one.
     ///
     /// @param connection the sender, unless the id names one
     public static WriteId of(
             String user, Bytes id, long number, long expiresAtMicros, long connection) {
-        ByteBuffer hash =
-                Checksums.sha256(new BytesWriter().text(user).bytes(id).finish()).asBuffer();
-        Matcher client = OF_CLIENT.matcher(id.toUtf8());
-        String sender = client.matches() ? user + " " + client.group(1) : Long.toString(connection);
-        return new WriteId(hash.getLong(), hash.getLong(), number, expiresAtMicros, sender);
+        int place = Math.floorMod(id.hashCode(), RECENT.length());
+        Origin origin = RECENT.get(place);
+        if (origin == null || !origin.id.equals(id) || !origin.user.equals(user)) {
+            origin = Origin.of(user, id);
+            if (number != 0 && id.length() <= RECENT_BYTES_MAX) {
+                RECENT.set(place, origin);
+            }
+        }
+        String sender = origin.client == null ? Long.toString(connection) : origin.client;
+        return new WriteId(origin.high, origin.low, number, expiresAtMicros, sender);
     }
 
     /// @throws RemoteError if the expiry is not in the next five minutes

@@ -81,6 +81,10 @@ class RemoteInputTest {
         assertThat(WriteId.of("shop", Bytes.utf8("1"), 0, expiry, 7)).isEqualTo(own);
         assertThat(WriteId.of("admin", Bytes.utf8("1"), 0, expiry, 7)).isNotEqualTo(own);
         assertThat(WriteId.of("sho", Bytes.utf8("p1"), 0, expiry, 7)).isNotEqualTo(own);
+        WriteId numbered = WriteId.of("shop", Bytes.utf8("1"), 5, expiry, 7);
+        assertThat(numbered.high()).isEqualTo(own.high());
+        assertThat(WriteId.of("admin", Bytes.utf8("1"), 5, expiry, 7)).isNotEqualTo(numbered);
+        assertThat(WriteId.of("shop", Bytes.utf8("1"), 5, expiry, 7)).isEqualTo(numbered);
         assertThat(own.transactionKey(new VShardId(3)).notAfterMicros()).isEqualTo(expiry);
     }
 }

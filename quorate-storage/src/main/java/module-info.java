@@ -7,6 +7,13 @@ module dev.quorate.storage {
     requires transitive dev.quorate.core;
 
     exports dev.quorate.storage;
+    exports dev.quorate.storage.files to
+            dev.quorate.admin,
+            dev.quorate.entities,
+            dev.quorate.node,
+            dev.quorate.rows,
+            dev.quorate.transport,
+            quorate.app;
     exports dev.quorate.storage.snapshot to
             dev.quorate.node;
 }

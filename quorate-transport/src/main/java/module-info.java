@@ -4,6 +4,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 module dev.quorate.transport {
     requires transitive dev.quorate.core;
+    requires dev.quorate.storage;
     requires io.netty.buffer;
     requires io.netty.codec;
     requires io.netty.codec.classes.quic;

@@ -1,5 +1,6 @@
 package dev.quorate.checks;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,5 +35,10 @@ final class ProjectFiles {
                 }
             }
         }
+    }
+
+    /// A path with slashes, also on Windows.
+    static String nameOf(Path path) {
+        return path.toString().replace(File.separatorChar, '/');
     }
 }

@@ -75,6 +75,16 @@ class TidyTest {
     private static final Pattern MAY_COMPARE_VERSIONS =
             Pattern.compile("src/test|-sim/|Semantics\\.java");
 
+    /// Operations whose rules differ between Linux, macOS and Windows.
+    private static final Pattern SYSTEM_RULE =
+            Pattern.compile(
+                    "\\bFiles\\.(move|[gs]etPosixFilePermissions)\\(|asFileAttribute|supportedFileAttributeViews|getFD\\(|renameTo\\(|FileChannel\\.open\\(\\w+(,"
+                        + " \\w*\\.?READ)?\\)");
+
+    private static final Pattern MAY_USE_SYSTEM_RULES =
+            Pattern.compile(
+                    "DurableFiles\\.java|src/test|^(quorate-bench|quorate-peers|examples|tools)/");
+
     private static final Pattern VERSION_COMPARISON =
             Pattern.compile(" [<>]=? ClusterVersion\\.V\\d");
 
@@ -99,7 +109,7 @@ class TidyTest {
     void methodsOfMainCodeAreShort() throws IOException {
         List<Path> main =
                 javaFiles().stream()
-                        .filter(file -> file.toString().contains("/src/main/"))
+                        .filter(file -> isMain(file))
                         .filter(file -> !file.endsWith("module-info.java"))
                         .toList();
         Map<String, Long> lengths = new TreeMap<>();
@@ -138,7 +148,7 @@ class TidyTest {
     void everyMainPackageHasPackageInfo() throws IOException {
         List<String> violations = new ArrayList<>();
         for (Path file : javaFiles()) {
-            if (!file.toString().contains("/src/main/") || file.endsWith("module-info.java")) {
+            if (!isMain(file) || file.endsWith("module-info.java")) {
                 continue;
             }
             Path packageInfo = file.resolveSibling("package-info.java");
@@ -157,7 +167,7 @@ class TidyTest {
         List<String> violations = new ArrayList<>();
         for (Path file : javaFiles()) {
             String name = file.getFileName().toString();
-            boolean isClass = file.toString().contains("/src/main/") && !name.contains("-info");
+            boolean isClass = isMain(file) && !name.contains("-info");
             Path other = isClass ? seen.put(name, file) : null;
             if (other != null) {
                 violations.add(ROOT.relativize(file) + " and " + ROOT.relativize(other));
@@ -166,17 +176,21 @@ class TidyTest {
         assertThat(violations).isEmpty();
     }
 
+    private static boolean isMain(Path file) {
+        return ProjectFiles.nameOf(file).contains("/src/main/");
+    }
+
     private static List<Path> javaFiles() throws IOException {
         try (Stream<Path> files = Files.walk(ROOT)) {
             return files.filter(path -> path.toString().endsWith(".java"))
-                    .filter(path -> !ROOT.relativize(path).toString().contains("target/"))
+                    .filter(path -> !ProjectFiles.nameOf(ROOT.relativize(path)).contains("target/"))
                     .sorted()
                     .toList();
         }
     }
 
     private static void check(Path file, List<String> lines, List<String> violations) {
-        Path relative = ROOT.relativize(file);
+        String relative = ProjectFiles.nameOf(ROOT.relativize(file));
         if (lines.size() > FILE_LINES_MAX) {
             violations.add(relative + ": " + lines.size() + " lines, at most " + FILE_LINES_MAX);
         }
@@ -195,18 +209,22 @@ class TidyTest {
                 violations.add(where + "loops over an immutable set or map, whose order is random");
             }
             Matcher word = PRIVATE_WORDS.matcher(line);
-            if (relative.toString().contains("src/main") && word.find()) {
+            if (relative.contains("src/main") && word.find()) {
                 violations.add(where + "'" + word.group(1) + "' is not a word of the field");
             }
-            if (relative.toString().contains("src/main")
+            if (relative.contains("src/main")
                     && PREFIX_TEST.matcher(line).find()
                     && !MAY_TEST_PREFIXES.matcher(file.getFileName().toString()).matches()) {
                 violations.add(
                         where + "tests a prefix; switch over GroupEntry or GroupQuery instead");
             }
             if (VERSION_COMPARISON.matcher(line).find()
-                    && !MAY_COMPARE_VERSIONS.matcher(relative.toString()).find()) {
+                    && !MAY_COMPARE_VERSIONS.matcher(relative).find()) {
                 violations.add(where + "compares cluster versions; ask for a ClusterFeature");
+            }
+            if (SYSTEM_RULE.matcher(line).find()
+                    && !MAY_USE_SYSTEM_RULES.matcher(relative).find()) {
+                violations.add(where + "depends on the rules of a file system; use DurableFiles");
             }
             Matcher type = TYPE.matcher(line);
             if (type.find() && BANNED_NAMES.stream().anyMatch(type.group(1)::endsWith)) {

@@ -10,6 +10,7 @@ import dev.quorate.app.cluster.DevOptions;
 import dev.quorate.app.cluster.EngineKind;
 import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.app.cluster.NodeProcess;
+import dev.quorate.storage.files.DurableFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -18,7 +19,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +78,7 @@ public final class ClassCacheBuilder {
                 process.current().ifPresent(left -> NodeProcess.stop(left, END));
             }
         }
-        Files.move(fresh, cache, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(fresh, cache);
     }
 
     private static void awaitReady(DevLayout.Node node, NodeProcess process) {

@@ -4,6 +4,7 @@ import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.SettingKey;
 import dev.quorate.node.directory.NodeDirectory;
+import dev.quorate.storage.files.DurableFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -35,8 +36,7 @@ public final class PrivateFiles {
     ///   warning, because earlier releases accepted it, and an upgrade must not stop a node
     static void protect(QuorateConfig config) throws IOException {
         NodeDirectory node = new NodeDirectory(config.directory());
-        if (node.isBlank()
-                || !node.root().getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        if (node.isBlank() || !DurableFiles.isPosix(node.root())) {
             return;
         }
         Path home = node.root().toRealPath();
@@ -80,8 +80,7 @@ public final class PrivateFiles {
     private static @Nullable String problem(Path secret) throws IOException {
         boolean isShared =
                 Files.isRegularFile(secret)
-                        && secret.getFileSystem().supportedFileAttributeViews().contains("posix")
-                        && Files.getPosixFilePermissions(secret)
+                        && DurableFiles.permissionsOf(secret)
                                 .contains(PosixFilePermission.OTHERS_READ);
         return isShared
                 ? secret + " may be read by others: replace it, or run chmod 600 on the file"
@@ -90,9 +89,9 @@ public final class PrivateFiles {
 
     private static void restrict(Path path) {
         try {
-            Set<PosixFilePermission> rights = new HashSet<>(Files.getPosixFilePermissions(path));
+            Set<PosixFilePermission> rights = new HashSet<>(DurableFiles.permissionsOf(path));
             if (rights.removeAll(OTHERS)) {
-                Files.setPosixFilePermissions(path, rights);
+                DurableFiles.setPermissions(path, rights);
                 LOG.warn("Removed the rights of other users from {}: it holds secrets", path);
             }
         } catch (IOException notOwner) {

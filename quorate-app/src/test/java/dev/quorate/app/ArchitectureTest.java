@@ -273,13 +273,13 @@ class ArchitectureTest {
     }
 
     @Test
-    void storageAndTransportAreIndependent() {
+    void theTransportUsesNothingOfTheStorageButItsFiles() {
         noClasses()
                 .that()
                 .resideInAPackage("dev.quorate.transport..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("dev.quorate.storage..")
+                .resideInAnyPackage("dev.quorate.storage", "dev.quorate.storage.journal..", "dev.quorate.storage.snapshot..")
                 .check(ALL);
     }
 

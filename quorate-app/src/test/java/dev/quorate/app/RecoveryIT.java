@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.admin.files.FileTree;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
@@ -18,6 +17,7 @@ import dev.quorate.app.cluster.NodeProcess;
 import dev.quorate.app.output.RecoveryDocument;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
+import dev.quorate.storage.files.DurableFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -100,7 +100,7 @@ class RecoveryIT {
             }
         }
         theLostQuorumIsExplained(fleet);
-        FileTree.delete(fleet.home(1));
+        DurableFiles.deleteTree(fleet.home(1));
         fleet.kill(3);
         assertThat(fleet.endsWithin(3, TIMEOUT)).isTrue();
     }

@@ -1,9 +1,9 @@
 package dev.quorate.bench;
 
-import dev.quorate.admin.files.FileTree;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.bench.bank.BankLoad;
 import dev.quorate.bench.bank.BankSystem;
+import dev.quorate.storage.files.DurableFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -109,7 +109,7 @@ public final class BankBench implements Callable<Integer> {
                     own.close();
                 }
             }
-            FileTree.delete(directory);
+            DurableFiles.deleteTree(directory);
         }
     }
 

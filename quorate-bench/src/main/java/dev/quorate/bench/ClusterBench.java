@@ -1,8 +1,8 @@
 package dev.quorate.bench;
 
-import dev.quorate.admin.files.FileTree;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
+import dev.quorate.storage.files.DurableFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ abstract class ClusterBench implements Callable<Integer> {
             }
             measureOthers(home);
         } finally {
-            FileTree.delete(home);
+            DurableFiles.deleteTree(home);
         }
         return 0;
     }

@@ -1,8 +1,8 @@
 package dev.quorate.bench;
 
-import dev.quorate.admin.files.FileTree;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.bench.EntityLoad.Kind;
+import dev.quorate.storage.files.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,7 +85,7 @@ public final class EntityBench {
             try {
                 OutboxBench.run(directory);
             } finally {
-                FileTree.delete(directory);
+                DurableFiles.deleteTree(directory);
             }
             return;
         }
@@ -131,7 +131,7 @@ public final class EntityBench {
                 subject.process().getOutputStream().close();
                 subject.process().waitFor();
             }
-            FileTree.delete(directory);
+            DurableFiles.deleteTree(directory);
         }
     }
 

@@ -1,8 +1,8 @@
 package dev.quorate.bench;
 
-import dev.quorate.admin.files.FileTree;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.FreePorts;
+import dev.quorate.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -206,6 +206,6 @@ final class PostgresServers implements AutoCloseable {
             server.destroy();
             server.onExit().join();
         }
-        FileTree.delete(directory);
+        DurableFiles.deleteTree(directory);
     }
 }

@@ -1,8 +1,8 @@
 package dev.quorate.bench;
 
-import dev.quorate.admin.files.FileTree;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.bench.BenchResults.Measurement;
+import dev.quorate.storage.files.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,7 +87,7 @@ final class SideBySide {
         Subject subject = subjects.get(started.size());
         int own = subject.hasOneGroup() ? 1 : groups;
         Path home = Files.createTempDirectory(directory, subject.system() + "-");
-        try (Closeable _ = () -> FileTree.delete(home)) {
+        try (Closeable _ = () -> DurableFiles.deleteTree(home)) {
             long startNanos = System.nanoTime();
             Subject.Running running = subject.start(home, own, plan.data());
             try (Closeable _ = running.stop()) {

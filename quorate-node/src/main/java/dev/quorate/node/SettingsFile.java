@@ -1,10 +1,11 @@
 package dev.quorate.node;
 
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
+import dev.quorate.types.Bytes;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -45,10 +46,8 @@ final class SettingsFile {
                     .append(setting.getValue().replace("\\", "\\\\").replace("\"", "\\\""))
                     .append("\"\n");
         }
-        Path file = directory.resolve(QuorateConfig.FILE);
-        Path fresh = file.resolveSibling(QuorateConfig.FILE + ".new");
-        Files.writeString(fresh, text);
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(
+                directory.resolve(QuorateConfig.FILE), Bytes.utf8(text.toString()), Readers.ALL);
     }
 
     static void putUnlessEmpty(SortedMap<String, String> settings, String key, String value) {

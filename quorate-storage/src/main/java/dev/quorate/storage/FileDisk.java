@@ -1,5 +1,6 @@
 package dev.quorate.storage;
 
+import dev.quorate.storage.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.List;
@@ -98,9 +98,10 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
     }
 
-    private static FileChannel openNames(Path directory, LockFile lock) throws IOException {
+    private static @Nullable FileChannel openNames(Path directory, LockFile lock)
+            throws IOException {
         try {
-            return FileChannel.open(directory, StandardOpenOption.READ);
+            return DurableFiles.openForSync(directory);
         } catch (IOException e) {
             lock.close();
             throw e;
@@ -280,8 +281,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         try {
             forget(from);
             forget(to);
-            Files.move(
-                    directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(directory.resolve(from), directory.resolve(to));
         } catch (IOException e) {
             throw failed("rename to " + to, from, e);
         }

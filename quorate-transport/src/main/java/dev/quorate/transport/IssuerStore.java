@@ -1,5 +1,6 @@
 package dev.quorate.transport;
 
+import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.transport.tls.Certificates;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
@@ -77,13 +78,7 @@ public final class IssuerStore {
         if (find(rootSha256) == null) {
             return;
         }
-        Path directory = directory(rootSha256);
-        try (Stream<Path> files = Files.list(directory)) {
-            for (Path file : files.toList()) {
-                Files.delete(file);
-            }
-        }
-        Files.delete(directory);
+        DurableFiles.deleteTree(directory(rootSha256));
         issuers = issuers.stream().filter(one -> !one.rootSha256().equals(rootSha256)).toList();
     }
 

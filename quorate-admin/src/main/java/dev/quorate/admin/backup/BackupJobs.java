@@ -1,6 +1,5 @@
 package dev.quorate.admin.backup;
 
-import dev.quorate.admin.files.FileTree;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
@@ -21,6 +20,7 @@ import dev.quorate.node.objects.Keyring;
 import dev.quorate.node.objects.ObjectStore;
 import dev.quorate.node.objects.RequestRetries;
 import dev.quorate.node.objects.TargetAddress;
+import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.PrintableText;
 import java.io.Closeable;
@@ -82,7 +82,7 @@ public final class BackupJobs implements AutoCloseable {
                     .start(() -> UnfinishedBackup.deleteAbandoned(target));
         }
         downloads = home.resolve("downloads");
-        FileTree.delete(downloads);
+        DurableFiles.deleteTree(downloads);
         host = new NodeArchiveHost(node, this);
         duties = new ClusterDuties(node, host, home);
         duties.start();

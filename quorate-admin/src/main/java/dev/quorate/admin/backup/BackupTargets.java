@@ -3,14 +3,14 @@ package dev.quorate.admin.backup;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.node.objects.ObjectStore;
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -45,22 +45,22 @@ final class BackupTargets {
     private static void probe(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);
-            DirectoryStore.force(directory.resolveSibling(""));
+            DurableFiles.syncNameOf(directory);
         }
         try (UnfinishedBackup scratch = UnfinishedBackup.begin(directory)) {
             Path file = scratch.path().resolve("probe");
             String step = "write a file";
-            try (FileChannel channel =
-                    FileChannel.open(
-                            file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-                channel.write(ByteBuffer.allocate(1));
-                step = "fsync a file";
-                channel.force(false);
-                step = "append to a file after an fsync";
-                channel.write(ByteBuffer.allocate(1));
-                channel.force(false);
+            try {
+                try (FileChannel channel = DurableFiles.create(file, Readers.OWNER)) {
+                    channel.write(ByteBuffer.allocate(1));
+                    step = "fsync a file";
+                    channel.force(false);
+                    step = "append to a file after an fsync";
+                    channel.write(ByteBuffer.allocate(1));
+                    channel.force(false);
+                }
                 step = "rename a file";
-                Files.move(file, file.resolveSibling("renamed"), StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.rename(file, file.resolveSibling("renamed"));
             } catch (IOException | UnsupportedOperationException lacking) {
                 throw new BackupFailed(
                         "The node cannot %s in %s: %s. Backups need a file system with free space, append, rename and file locks."
@@ -81,10 +81,6 @@ final class BackupTargets {
 
     /// Replaces a small file durably. After a crash it is there as a whole, or not at all.
     static void write(Path file, String text) throws IOException {
-        Path unfinished = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(unfinished);
-        DirectoryStore.writeNew(unfinished, Bytes.utf8(text));
-        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-        DirectoryStore.force(file.toAbsolutePath().resolveSibling(""));
+        DurableFiles.replace(file, Bytes.utf8(text), Readers.OWNER);
     }
 }

@@ -6,6 +6,8 @@ import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.node.objects.DirectoryStore;
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.Checksums;
@@ -16,10 +18,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Writes changes to a sequence of files before cluster version 5, as `docs/formats/changes.md`
@@ -122,15 +122,10 @@ final class ChangeWriter implements AutoCloseable {
 
     /// @param before size of the previous file of the sequence: shows later whether that is whole
     private FileChannel create(ChangePosition start, long before) throws IOException {
-        FileChannel created =
-                FileChannel.open(
-                        start.path(backups),
-                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")));
+        FileChannel created = DurableFiles.create(start.path(backups), Readers.OWNER);
         try {
             write(created, new BytesWriter().i32(MAGIC).u8(VERSION).i64(before).finish());
-            DirectoryStore.force(ChangePosition.directory(backups));
+            DurableFiles.sync(ChangePosition.directory(backups));
             return created;
         } catch (IOException full) {
             created.close();

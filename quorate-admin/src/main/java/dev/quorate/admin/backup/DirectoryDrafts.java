@@ -9,11 +9,10 @@ import dev.quorate.node.archive.ObjectDrafts;
 import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.node.objects.ObjectStore;
+import dev.quorate.storage.files.DurableFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /// Backups in a directory, where a rename hides them while they are incomplete: see
@@ -69,10 +68,8 @@ record DirectoryDrafts(Path directory) implements BackupDrafts {
         }
         // after a kill, what is left has a temporary name
         try (UnfinishedBackup trash = UnfinishedBackup.begin(directory)) {
-            Files.move(
-                    ((DirectoryStore) backup.files()).path(),
-                    trash.path().resolve("old"),
-                    StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(
+                    ((DirectoryStore) backup.files()).path(), trash.path().resolve("old"));
         } catch (NoSuchFileException _) {
             // another node has deleted it
         }

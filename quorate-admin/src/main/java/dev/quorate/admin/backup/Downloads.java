@@ -1,14 +1,13 @@
 package dev.quorate.admin.backup;
 
-import dev.quorate.admin.files.FileTree;
 import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.node.objects.ObjectStore;
+import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -113,10 +112,7 @@ final class Downloads implements Closeable {
 
     private Optional<Path> keep(Bytes content) {
         try {
-            Files.createDirectories(
-                    directory,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+            DurableFiles.createPrivateDirectory(directory);
             return Optional.of(
                     Files.write(
                             directory.resolve(Long.toString(numbers.incrementAndGet())),
@@ -131,7 +127,7 @@ final class Downloads implements Closeable {
     public void close() throws IOException {
         threads.shutdownNow();
         threads.close();
-        FileTree.delete(directory);
+        DurableFiles.deleteTree(directory);
     }
 
     private final class Folder implements ObjectStore {

@@ -1,6 +1,5 @@
 package dev.quorate.admin.backup;
 
-import dev.quorate.admin.files.FileTree;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.BackupDescription;
 import dev.quorate.node.archive.BackupDrafts;
@@ -9,13 +8,13 @@ import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.node.objects.ObjectStore;
 import dev.quorate.storage.LockFile;
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import org.slf4j.Logger;
@@ -29,16 +28,22 @@ import org.slf4j.LoggerFactory;
 final class UnfinishedBackup implements BackupDrafts.Draft {
     private static final Logger LOG = LoggerFactory.getLogger(UnfinishedBackup.class);
     static final String LOCK = "lock";
+    private static final String FILES = "files";
     private static final int ATTEMPTS = 3;
 
     private final Path parent;
     private final Path root;
+
+    /// Beside the lock, because Windows renames no directory with an open file.
+    private final Path files;
+
     private final LockFile lock;
     private final Instant begun = Instant.now();
 
     private UnfinishedBackup(Path parent, Path root, LockFile lock) {
         this.parent = parent;
         this.root = root;
+        files = root.resolve(FILES);
         this.lock = lock;
     }
 
@@ -51,17 +56,27 @@ final class UnfinishedBackup implements BackupDrafts.Draft {
             try {
                 LockFile lock = LockFile.tryLock(root, LOCK);
                 if (lock != null) {
-                    return new UnfinishedBackup(parent, root, lock);
+                    return new UnfinishedBackup(parent, root, lock).withDirectory();
                 }
             } catch (NoSuchFileException deleted) {
                 continue;
             } catch (IOException failed) {
-                FileTree.delete(root);
+                DurableFiles.deleteTree(root);
                 throw failed;
             }
-            FileTree.delete(root);
+            DurableFiles.deleteTree(root);
         }
         throw new BackupFailed("another node cleans up " + parent + ": retry the backup");
+    }
+
+    private UnfinishedBackup withDirectory() throws IOException {
+        try {
+            DurableFiles.createPrivateDirectory(files);
+            return this;
+        } catch (IOException failed) {
+            lock.close();
+            throw failed;
+        }
     }
 
     /// Whether some node is writing a backup in a directory.
@@ -94,7 +109,7 @@ final class UnfinishedBackup implements BackupDrafts.Draft {
     static void deleteAbandoned(Path parent) {
         try {
             for (Path one : abandoned(parent)) {
-                FileTree.delete(one);
+                DurableFiles.deleteTree(one);
                 LOG.info("Deleted the unfinished backup {}: its writer has ended", one);
             }
         } catch (IOException kept) {
@@ -104,12 +119,12 @@ final class UnfinishedBackup implements BackupDrafts.Draft {
 
     /// The temporary directory.
     Path path() {
-        return root;
+        return files;
     }
 
     @Override
     public void write(String name, Bytes content) throws IOException {
-        DirectoryStore.writeNew(root.resolve(name), content);
+        DurableFiles.writeNew(files.resolve(name), content, Readers.OWNER);
     }
 
     @Override
@@ -120,8 +135,8 @@ final class UnfinishedBackup implements BackupDrafts.Draft {
         try {
             Path file = directory.resolve(earlierName);
             // earlier releases wrote files that others can read
-            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-            Files.createLink(root.resolve(name), file);
+            DurableFiles.restrictToOwner(file);
+            Files.createLink(files.resolve(name), file);
             return true;
         } catch (IOException | UnsupportedOperationException unusable) {
             // the file system has no links, or not so many for one file
@@ -133,15 +148,14 @@ final class UnfinishedBackup implements BackupDrafts.Draft {
     @Override
     public ObjectStore publish(Bytes description) throws IOException {
         write(BackupDescription.FILE, description);
-        DirectoryStore.force(root);
+        DurableFiles.sync(files);
         Instant time = begun;
         while (Files.exists(parent.resolve(BackupCatalog.NAME.format(time)))) {
             time = time.plusSeconds(1);
         }
         Path target = parent.resolve(BackupCatalog.NAME.format(time));
-        Files.move(root, target, StandardCopyOption.ATOMIC_MOVE);
-        Files.delete(target.resolve(LOCK));
-        DirectoryStore.force(parent);
+        DurableFiles.rename(files, target);
+        DurableFiles.sync(parent);
         return new DirectoryStore(target);
     }
 
@@ -149,6 +163,6 @@ final class UnfinishedBackup implements BackupDrafts.Draft {
     @Override
     public void close() throws IOException {
         lock.close();
-        FileTree.delete(root);
+        DurableFiles.deleteTree(root);
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.admin.files;
 
+import dev.quorate.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -44,13 +45,15 @@ public final class FileErrors {
 
     /// The owner and mode of a file, or of the nearest directory above it that is readable.
     private static String owner(Path file) {
-        for (Path at = file.toAbsolutePath(); at != null; at = at.getParent()) {
+        for (Path at = file.toAbsolutePath();
+                at != null && DurableFiles.isPosix(at);
+                at = at.getParent()) {
             try {
                 return ", %s belongs to %s with the mode %s"
                         .formatted(
                                 at,
                                 Files.getOwner(at).getName(),
-                                PosixFilePermissions.toString(Files.getPosixFilePermissions(at)));
+                                PosixFilePermissions.toString(DurableFiles.permissionsOf(at)));
             } catch (IOException | UnsupportedOperationException hidden) {
                 // the directory above may be readable
             }

@@ -1,5 +1,8 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.SecretText;
 import dev.quorate.types.UserText;
 import java.io.IOException;
@@ -8,8 +11,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -38,8 +39,8 @@ public final class AdminToken {
         new SecureRandom().nextBytes(random);
         Path file = directory.resolve(NAME);
         try {
-            Files.createFile(file, onlyOwner(directory));
-            Files.writeString(file, HexFormat.of().formatHex(random) + "\n");
+            DurableFiles.writeNew(
+                    file, Bytes.utf8(HexFormat.of().formatHex(random) + "\n"), Readers.OWNER);
         } catch (FileAlreadyExistsException e) {
             // the file is from an earlier start
         }
@@ -119,16 +120,5 @@ public final class AdminToken {
     boolean isSecret(String text) {
         return MessageDigest.isEqual(
                 text.getBytes(StandardCharsets.UTF_8), secret.getBytes(StandardCharsets.UTF_8));
-    }
-
-    /// Attributes of a new file that only its owner may read, if the file system has permissions.
-    public static FileAttribute<?>[] onlyOwner(Path directory) {
-        boolean posix = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
-        return posix
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rw-------"))
-                }
-                : new FileAttribute<?>[0];
     }
 }

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.admin.files.FileTree;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
@@ -22,6 +21,7 @@ import dev.quorate.listener.resp.Reply;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.archive.StoredBackup;
+import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
@@ -131,8 +131,8 @@ class BackupJobsTest {
         assertThatThrownBy(stored(second)::verified).hasMessageContaining("damaged");
         assertThat(stored(third).verified().keys()).isEqualTo(52);
 
-        FileTree.delete(first);
-        FileTree.delete(second);
+        DurableFiles.deleteTree(first);
+        DurableFiles.deleteTree(second);
         try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data2"));
                 Quorate node = Quorate.startSingle(directory.resolve("node2"), machines)) {
             BackupJobs jobs = jobs(node);

@@ -9,14 +9,14 @@ import dev.quorate.changes.FeedPage;
 import dev.quorate.changes.FeedTransaction;
 import dev.quorate.client.CallRejectedException;
 import dev.quorate.client.QuorateClient;
-import dev.quorate.node.objects.DirectoryStore;
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -155,10 +155,7 @@ public final class ChangesCommand implements Callable<Integer> {
 
     /// Atomically, so that a killed reader finds the old position or the new one.
     private static void store(Path file, String position) throws IOException {
-        Path unfinished = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(unfinished);
-        DirectoryStore.writeNew(unfinished, Bytes.utf8(position + "\n"));
-        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(file, Bytes.utf8(position + "\n"), Readers.OWNER);
     }
 
     private void warn(String sentence) {

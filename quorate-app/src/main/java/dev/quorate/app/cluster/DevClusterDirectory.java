@@ -1,7 +1,7 @@
 package dev.quorate.app.cluster;
 
-import dev.quorate.admin.files.FileTree;
 import dev.quorate.node.Founders;
+import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.ClusterId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -121,7 +121,7 @@ public final class DevClusterDirectory {
         Files.deleteIfExists(home.resolve("dev.json"));
         for (Path part : parts) {
             PidFile.process(part).ifPresent(left -> NodeProcess.stop(left, STOP_TIMEOUT));
-            FileTree.delete(part);
+            DurableFiles.deleteTree(part);
         }
     }
 

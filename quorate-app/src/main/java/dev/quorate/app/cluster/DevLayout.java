@@ -1,11 +1,13 @@
 package dev.quorate.app.cluster;
 
 import dev.quorate.admin.http.ReportJson;
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
+import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -71,9 +73,8 @@ public record DevLayout(String clusterId, int groups, EngineKind engine, List<No
     /// Saves this layout. Done last when a cluster is created: a directory with `dev.json` is
     /// complete.
     public void write(Path directory) throws IOException {
-        Path fresh = directory.resolve(NAME + ".new");
-        Files.writeString(fresh, ReportJson.write(this));
-        Files.move(fresh, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(
+                directory.resolve(NAME), Bytes.utf8(ReportJson.write(this)), Readers.ALL);
     }
 
     /// Checks that the given options agree with the existing cluster.

@@ -1,9 +1,11 @@
 package dev.quorate.app.cluster;
 
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
+import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,9 +24,10 @@ public record PidFile(long pid, Instant started) {
     public static void writeOwn(Path directory) throws IOException {
         ProcessHandle self = ProcessHandle.current();
         Instant started = self.info().startInstant().orElse(Instant.EPOCH);
-        Path fresh = directory.resolve(NAME + ".new");
-        Files.writeString(fresh, self.pid() + " " + started.toEpochMilli() + "\n");
-        Files.move(fresh, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(
+                directory.resolve(NAME),
+                Bytes.utf8(self.pid() + " " + started.toEpochMilli() + "\n"),
+                Readers.ALL);
     }
 
     /// Removes the file if it is about the calling process.

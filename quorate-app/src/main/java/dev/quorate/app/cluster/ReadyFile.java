@@ -1,10 +1,12 @@
 package dev.quorate.app.cluster;
 
 import dev.quorate.admin.http.ReportJson;
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
+import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /// The file that `quorate dev` writes for scripts when the cluster is ready, with its addresses.
@@ -25,10 +27,7 @@ public record ReadyFile(String clusterId, String console, List<Node> nodes) {
 
     /// Writes the file atomically.
     public void write(Path file) throws IOException {
-        Path absolute = file.toAbsolutePath();
-        Path fresh = absolute.resolveSibling(absolute.getFileName() + ".new");
-        Files.writeString(fresh, ReportJson.write(this));
-        Files.move(fresh, absolute, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(file, Bytes.utf8(ReportJson.write(this)), Readers.ALL);
     }
 
     /// Reads the file.

@@ -3,7 +3,6 @@ package dev.quorate.app.output;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
-import dev.quorate.admin.http.AdminToken;
 import dev.quorate.admin.http.Diagnostics;
 import dev.quorate.admin.http.DiagnosticsDocument;
 import dev.quorate.admin.http.DiagnosticsDocument.RunningProcess;
@@ -11,6 +10,8 @@ import dev.quorate.admin.http.NodesDocument;
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.admin.http.SecurityDocument;
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -215,7 +216,7 @@ public final class DebugBundle {
         StringBuilder readme = new StringBuilder(README);
         readme.append("Nodes: ").append(String.join(", ", nodes)).append('\n');
         missing.forEach(one -> readme.append("Missing: ").append(one).append('\n'));
-        Files.createFile(target, AdminToken.onlyOwner(target));
+        DurableFiles.create(target, Readers.OWNER).close();
         try (OutputStream out = Files.newOutputStream(target);
                 ZipOutputStream zip = new ZipOutputStream(out, StandardCharsets.UTF_8)) {
             write(zip, root + "/README.txt", readme.toString());

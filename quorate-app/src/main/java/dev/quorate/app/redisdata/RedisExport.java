@@ -5,6 +5,7 @@ import dev.quorate.kv.rdb.ListpackLayout;
 import dev.quorate.kv.rdb.RdbKey;
 import dev.quorate.kv.rdb.RdbValue;
 import dev.quorate.kv.rdb.RdbWriter;
+import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.Bytes;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ public final class RedisExport {
             try {
                 long startNanos = System.nanoTime();
                 write(clients, partial, file);
-                Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.rename(partial, file);
                 out.printf(
                         "Wrote %,d keys to %s (%,d bytes) in %.1f s.%n",
                         exportedCount,

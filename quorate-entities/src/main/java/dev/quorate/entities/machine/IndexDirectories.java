@@ -1,11 +1,9 @@
 package dev.quorate.entities.machine;
 
+import dev.quorate.storage.files.DurableFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,11 +16,9 @@ public final class IndexDirectories {
     /// Removes a directory with its content, if it exists.
     public static void remove(Path directory) {
         if (Files.isDirectory(directory)) {
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.deleteIfExists(file);
-                }
-            } catch (IOException | UncheckedIOException failure) {
+            try {
+                DurableFiles.deleteTree(directory);
+            } catch (IOException failure) {
                 LOG.warn("Cannot remove the indexes in {}: {}", directory, failure.toString());
             }
         }

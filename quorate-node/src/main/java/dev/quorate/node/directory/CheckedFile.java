@@ -3,18 +3,17 @@ package dev.quorate.node.directory;
 import dev.quorate.storage.Disk.DiskFull;
 import dev.quorate.storage.Disk.StorageFailure;
 import dev.quorate.storage.SystemError;
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.Checksums;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /// A small file that is written atomically and checked when it is read: magic (8 bytes), format
 /// version (4), length (4), content, CRC-32C of all that (4); big-endian.
@@ -26,8 +25,7 @@ final class CheckedFile {
 
     private CheckedFile() {}
 
-    /// Replaces the file: writes a new file next to it, forces it, renames it, forces the
-    /// directory.
+    /// Replaces the file durably and atomically.
     ///
     /// @param magic eight ASCII characters
     static void write(Path file, String magic, byte[] content) throws IOException {
@@ -40,20 +38,7 @@ final class CheckedFile {
     }
 
     private static void replace(Path file, byte[] framed) throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(framed);
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(fresh);
-        Files.createFile(
-                fresh,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-        forceNames(file);
+        DurableFiles.replace(file, Bytes.wrap(framed), Readers.OWNER);
     }
 
     /// The content with header and checksum.
@@ -67,12 +52,6 @@ final class CheckedFile {
         bytes.putInt(content.length).put(content);
         return bytes.putInt(Checksums.crc32c(ByteBuffer.wrap(bytes.array(), 0, bytes.position())))
                 .array();
-    }
-
-    /// Deletes the file durably.
-    static void delete(Path file) throws IOException {
-        Files.deleteIfExists(file);
-        forceNames(file);
     }
 
     /// Reads the content of a file written by [#write].
@@ -159,15 +138,6 @@ final class CheckedFile {
         }
         return new Versioned(
                 version, new DataInputStream(new ByteArrayInputStream(all, HEADER_BYTES, length)));
-    }
-
-    private static void forceNames(Path file) throws IOException {
-        Path directory = file.toAbsolutePath().getParent();
-        if (directory != null) {
-            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
-        }
     }
 
     /// The exception for a failed write: [DiskFull] if waiting for space can help.

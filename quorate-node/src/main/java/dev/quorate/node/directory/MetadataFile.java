@@ -3,6 +3,7 @@ package dev.quorate.node.directory;
 import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.lane.MetadataStore;
 import dev.quorate.storage.Disk.StorageFailure;
+import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.ReplicaId;
@@ -77,7 +78,7 @@ public final class MetadataFile implements MetadataStore {
     @Override
     public void delete() {
         try {
-            CheckedFile.delete(file);
+            DurableFiles.delete(file);
         } catch (IOException failure) {
             throw new StorageFailure("cannot delete " + file + ": " + failure, failure);
         }

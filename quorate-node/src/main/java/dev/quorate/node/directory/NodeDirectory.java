@@ -9,6 +9,7 @@ import dev.quorate.node.directory.StartDecision.Restart;
 import dev.quorate.raft.Restored;
 import dev.quorate.storage.GoneReplica;
 import dev.quorate.storage.Journal;
+import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.JournalPosition;
@@ -18,10 +19,7 @@ import dev.quorate.types.ReplicaId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -79,12 +77,7 @@ public final class NodeDirectory {
     /// Creates the directory unless it exists. Only its owner may enter a new one: the journal has
     /// all data and the hashes of passwords.
     public void create() throws IOException {
-        if (!Files.isDirectory(root)) {
-            Files.createDirectories(root);
-            if (root.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-                Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
-            }
-        }
+        DurableFiles.createPrivateDirectory(root);
     }
 
     /// The node's identity.
@@ -260,7 +253,7 @@ public final class NodeDirectory {
     /// now on.
     public void endJoining() throws IOException {
         if (Files.exists(joining())) {
-            CheckedFile.delete(joining());
+            DurableFiles.delete(joining());
         }
     }
 
@@ -268,30 +261,16 @@ public final class NodeDirectory {
     ///
     /// @hidden
     public void deleteKeys() throws IOException {
-        deleteTree(root.resolve("tls"));
+        DurableFiles.deleteTree(root.resolve("tls"));
     }
 
     /// Deletes what an interrupted founding or admission has left, except for the node's key.
     ///
     /// @hidden
     public void deleteUnfinishedAdmission() throws IOException {
-        deleteTree(root.resolve("tls/issuers"));
-        CheckedFile.delete(founders());
+        DurableFiles.deleteTree(root.resolve("tls/issuers"));
+        DurableFiles.delete(founders());
         endJoining();
-    }
-
-    private static void deleteTree(Path tree) throws IOException {
-        if (!Files.exists(tree)) {
-            return;
-        }
-        List<Path> all;
-        try (Stream<Path> walk = Files.walk(tree)) {
-            all = new ArrayList<>(walk.toList());
-        }
-        Collections.reverse(all);
-        for (Path path : all) {
-            Files.deleteIfExists(path);
-        }
     }
 
     /// Marks the node as removed from its cluster: it must never start again.
@@ -353,7 +332,7 @@ public final class NodeDirectory {
         try {
             // from now on, the key must not get a ticket or certificate again (rule R7)
             if (Files.exists(forming())) {
-                CheckedFile.delete(forming());
+                DurableFiles.delete(forming());
             }
             return switch (decision) {
                 case Restart(ClusterCatalog catalog) -> restart(catalog, journal);
@@ -398,7 +377,7 @@ public final class NodeDirectory {
                         hosted,
                         catalog.founding().isEmpty() ? Way.RETURNS : Way.FOUNDS);
         if (Files.exists(ticket())) {
-            CheckedFile.delete(ticket());
+            DurableFiles.delete(ticket());
         }
         return begun;
     }
@@ -462,7 +441,7 @@ public final class NodeDirectory {
         hosted.settle(List.of(first));
         hosted.save();
         catalog.save(catalog());
-        CheckedFile.delete(ticket());
+        DurableFiles.delete(ticket());
         return new Begun(catalog, List.of(first), List.of(), List.of(), hosted, Way.FOUNDS);
     }
 

@@ -1,6 +1,7 @@
 package dev.quorate.node.directory;
 
 import dev.quorate.enrolment.Renaming;
+import dev.quorate.storage.files.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -54,7 +55,7 @@ public record OriginMark(String inode, String host, String boot, String device) 
     }
 
     private static OriginMark of(Path root) throws IOException {
-        boolean isUnix = root.getFileSystem().supportedFileAttributeViews().contains("unix");
+        boolean isUnix = DurableFiles.isPosix(root);
         return new OriginMark(
                 String.valueOf(Files.getAttribute(root, isUnix ? "unix:ino" : "creationTime")),
                 kernelValue("hostname"),

@@ -6,6 +6,7 @@ import dev.quorate.recovery.GroupStep;
 import dev.quorate.recovery.LogExtension;
 import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.RecoveryPlan;
+import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
@@ -150,6 +151,6 @@ public record RecoveryMark(ClusterId cluster, long decidedMillis, RecoveryDecisi
 
     /// Removes the file durably.
     public static void delete(Path file) throws IOException {
-        CheckedFile.delete(file);
+        DurableFiles.delete(file);
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.node.directory;
 
+import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.io.ByteArrayOutputStream;
@@ -38,7 +39,7 @@ public final class StagedKeys {
     /// Replaces the file durably.
     public static void save(NodeDirectory directory, Map<NodeId, Bytes> keys) throws IOException {
         if (keys.isEmpty()) {
-            CheckedFile.delete(fileIn(directory));
+            DurableFiles.delete(fileIn(directory));
             return;
         }
         List<KnownPeer> peers = new ArrayList<>();

@@ -2,6 +2,7 @@ package dev.quorate.node.memory;
 
 import dev.quorate.api.StateMachine.SnapshotReader;
 import dev.quorate.service.Spool;
+import dev.quorate.storage.files.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -24,6 +25,10 @@ final class FileSpool implements Spool {
 
     // not a channel, which an interrupt by the application's code would close
     private @Nullable RandomAccessFile file;
+
+    /// The file's name, on a system that cannot delete an open file.
+    private @Nullable Path named;
+
     private long fileBytes;
     private Spool tail = Spool.inMemory();
     private boolean hasFailed;
@@ -54,7 +59,11 @@ final class FileSpool implements Spool {
             Path path = Files.createTempFile(Files.createDirectories(directory), "state", ".spill");
             open = new RandomAccessFile(path.toFile(), "rw");
             file = open;
-            Files.deleteIfExists(path);
+            if (DurableFiles.isPosix(path)) {
+                Files.deleteIfExists(path); // so that a crash leaves nothing
+            } else {
+                named = path;
+            }
         }
         if (directory.toFile().getUsableSpace() < RESERVE_BYTES) {
             throw new IOException("the disk is nearly full");
@@ -99,6 +108,9 @@ final class FileSpool implements Spool {
         try {
             if (file != null) {
                 file.close();
+            }
+            if (named != null) {
+                Files.deleteIfExists(named);
             }
         } catch (IOException failure) {
             LOG.warn("Temporary file in {} was not closed", directory, failure);

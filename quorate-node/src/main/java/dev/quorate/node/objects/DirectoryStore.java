@@ -2,21 +2,19 @@ package dev.quorate.node.objects;
 
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.storage.LockFile;
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -33,7 +31,7 @@ public record DirectoryStore(Path path) implements ObjectStore {
     public boolean create(String name, Bytes content) throws IOException {
         Path temporary = path.resolve(TEMPORARY + UUID.randomUUID());
         try {
-            writeNew(temporary, content);
+            DurableFiles.writeNew(temporary, content, Readers.OWNER);
             publish(temporary, path.resolve(name));
         } catch (FileAlreadyExistsException _) {
             if (!has(name, content)) {
@@ -49,7 +47,7 @@ public record DirectoryStore(Path path) implements ObjectStore {
         } finally {
             Files.deleteIfExists(temporary);
         }
-        force(path);
+        DurableFiles.sync(path);
         return true;
     }
 
@@ -64,34 +62,11 @@ public record DirectoryStore(Path path) implements ObjectStore {
                 if (lock == null) {
                     throw new IOException("another process creates a file in " + path, noLinks);
                 }
-                Files.move(temporary, file);
+                if (Files.exists(file)) {
+                    throw new FileAlreadyExistsException(file.toString());
+                }
+                DurableFiles.rename(temporary, file);
             }
-        }
-    }
-
-    /// Writes a new file that only its owner can read, and fsyncs it.
-    public static void writeNew(Path file, Bytes content) throws IOException {
-        try (FileChannel out =
-                FileChannel.open(
-                        file,
-                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")))) {
-            // the JDK keeps a direct buffer of the size of each write
-            for (int at = 0; at < content.length(); ) {
-                at +=
-                        out.write(
-                                content.asBuffer()
-                                        .slice(at, Math.min(1 << 20, content.length() - at)));
-            }
-            out.force(true);
-        }
-    }
-
-    /// Makes a file or the entries of a directory durable.
-    public static void force(Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 
@@ -162,14 +137,9 @@ public record DirectoryStore(Path path) implements ObjectStore {
     @Override
     public void createFolder() throws IOException {
         if (!Files.isDirectory(path)) {
-            Path above = path.toAbsolutePath().resolveSibling("");
-            Files.createDirectories(above);
             // only its owner may read all values
-            Files.createDirectory(
-                    path,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
-            force(above);
+            DurableFiles.createPrivateDirectory(path);
+            DurableFiles.syncNameOf(path);
         }
     }
 

@@ -1,14 +1,13 @@
 package dev.quorate.node.recovery;
 
+import dev.quorate.storage.files.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -44,7 +43,7 @@ final class DirectoryCopy {
                     EnumSet.of(FileVisitOption.FOLLOW_LINKS),
                     Integer.MAX_VALUE,
                     new Copier(root, unfinished));
-            Files.move(unfinished, complete, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(unfinished, complete);
         }
         return complete;
     }
@@ -83,9 +82,7 @@ final class DirectoryCopy {
             boolean isImmutable = name.endsWith(".sst") || name.endsWith(".blob");
             if (!isImmutable || !isLinked(target, file)) {
                 Files.copy(file, target, StandardCopyOption.COPY_ATTRIBUTES);
-                try (FileChannel copy = FileChannel.open(target, StandardOpenOption.READ)) {
-                    copy.force(true);
-                }
+                DurableFiles.sync(target);
             }
             return FileVisitResult.CONTINUE;
         }

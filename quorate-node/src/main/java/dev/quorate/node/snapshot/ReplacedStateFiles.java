@@ -6,16 +6,14 @@ import dev.quorate.check.CheckMessage.Stage;
 import dev.quorate.check.CheckMessage.Unable;
 import dev.quorate.lane.ReplacedStates;
 import dev.quorate.node.directory.NodeDirectory;
+import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.transport.link.Background;
 import dev.quorate.types.GroupId;
-import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -72,22 +70,19 @@ public final class ReplacedStateFiles implements ReplacedStates, AutoCloseable {
         Path directory = Files.createDirectories(node.replaced());
         Path unfinished = directory.resolve(UNFINISHED);
         try {
-            try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
+            try (OutputStream out = Files.newOutputStream(unfinished)) {
                 state.writeTo((bytes, from, length) -> append(out, bytes, from, length));
-                out.getFD().sync();
             }
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.sync(unfinished);
+            DurableFiles.rename(unfinished, file);
         } finally {
             Files.deleteIfExists(unfinished);
         }
-        for (Path names : List.of(directory, directory.resolve(".."))) {
-            try (FileChannel channel = FileChannel.open(names)) {
-                channel.force(true);
-            }
-        }
+        DurableFiles.sync(directory);
+        DurableFiles.syncNameOf(directory);
     }
 
-    private void append(FileOutputStream out, byte[] bytes, int from, int length) {
+    private void append(OutputStream out, byte[] bytes, int from, int length) {
         if (closed) {
             throw new IllegalStateException("the node is stopping");
         }

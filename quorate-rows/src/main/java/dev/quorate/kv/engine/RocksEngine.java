@@ -4,6 +4,7 @@ import dev.quorate.api.GoneBack;
 import dev.quorate.api.StorageFull;
 import dev.quorate.boundary.DamagedData;
 import dev.quorate.storage.SystemError;
+import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,7 +121,7 @@ public final class RocksEngine implements Engine {
         // compactions have a lower priority than requests of clients
         Env.getDefault().lowerThreadPoolCPUPriority(Priority.LOW);
         try {
-            SstLoad.removeAll(directory.resolve(LOADS));
+            DurableFiles.deleteTree(directory.resolve(LOADS));
             Files.createDirectories(directory.resolve(LOADS));
             return new RocksEngine(directory, memory);
         } catch (IOException | RocksDBException e) {

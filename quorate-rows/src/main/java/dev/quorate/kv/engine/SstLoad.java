@@ -1,5 +1,6 @@
 package dev.quorate.kv.engine;
 
+import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.IngestExternalFileOptions;
@@ -104,23 +104,9 @@ final class SstLoad implements Engine.Load {
         }
         env.close();
         try {
-            removeAll(directory);
+            DurableFiles.deleteTree(directory);
         } catch (IOException e) {
             throw failure(e);
-        }
-    }
-
-    /// Deletes the directory of one or all loads, recursively.
-    static void removeAll(Path directory) throws IOException {
-        if (!Files.exists(directory)) {
-            return;
-        }
-        List<Path> found;
-        try (Stream<Path> walk = Files.walk(directory)) {
-            found = walk.toList();
-        }
-        for (Path path : found.reversed()) {
-            Files.delete(path);
         }
     }
 

@@ -1,17 +1,15 @@
 package dev.quorate.transport.tls;
 
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.SecretText;
 import dev.quorate.types.UserText;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -88,8 +86,8 @@ public final class PemFile {
     ///
     /// @throws IOException as [#read], and if other users may read the file
     static String readSecret(Path file) throws IOException {
-        if (Files.exists(file) && posix(file)) {
-            Set<PosixFilePermission> rights = Files.getPosixFilePermissions(file);
+        if (Files.exists(file)) {
+            Set<PosixFilePermission> rights = DurableFiles.permissionsOf(file);
             if (rights.contains(PosixFilePermission.GROUP_READ)
                     || rights.contains(PosixFilePermission.OTHERS_READ)) {
                 throw new IOException(
@@ -104,47 +102,20 @@ public final class PemFile {
 
     /// Replaces a file atomically and durably; all users may read it.
     public static void write(Path file, String text) throws IOException {
-        replace(file, text, "rw-r--r--");
+        replace(file, text, Readers.ALL);
     }
 
     /// Replaces a file atomically and durably; only its owner may read it.
     public static void writeSecret(Path file, String text) throws IOException {
-        replace(file, text, "rw-------");
+        replace(file, text, Readers.OWNER);
     }
 
-    private static void replace(Path file, String text, String rights) throws IOException {
+    private static void replace(Path file, String text, Readers readers) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null) {
             throw new IOException(file + " is not a file");
         }
         Files.createDirectories(directory);
-        Path next = directory.resolve(file.getFileName() + ".new");
-        Files.deleteIfExists(next);
-        FileAttribute<?>[] attributes =
-                posix(directory)
-                        ? new FileAttribute<?>[] {
-                            PosixFilePermissions.asFileAttribute(
-                                    PosixFilePermissions.fromString(rights))
-                        }
-                        : new FileAttribute<?>[0];
-        Set<StandardOpenOption> options =
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        try (FileChannel channel = FileChannel.open(next, options, attributes)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        if (posix(directory)) {
-            try (FileChannel entry = FileChannel.open(directory, StandardOpenOption.READ)) {
-                entry.force(true);
-            }
-        }
-    }
-
-    private static boolean posix(Path path) {
-        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+        DurableFiles.replace(file, Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1)), readers);
     }
 }

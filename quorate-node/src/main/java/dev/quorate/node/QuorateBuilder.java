@@ -4,6 +4,7 @@ import dev.quorate.api.StateMachineFactory;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.SettingKey;
+import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.service.Services;
 import java.nio.file.Path;
@@ -15,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Configures and starts a node. Replicas with the same [#cluster], [#secret] and [#founders] form
-/// one cluster, in whichever order they start. Without these three, an empty directory becomes a
-/// single node without links.
+/// one cluster, in whichever order they start. Without these three and `links.listen`, an empty
+/// directory becomes a single node without links.
 ///
 /// Settings of the builder override the environment, which overrides `quorate.toml`. Not
 /// thread-safe.
@@ -109,6 +110,15 @@ public final class QuorateBuilder {
         if (config.links().listen().isEmpty() && config.formation().cluster() == null) {
             Quorate.prepareSingle(directory);
             config = load();
+        } else if (config.formation().cluster() == null
+                && config.formation().founders().isEmpty()
+                && new NodeDirectory(directory).isBlank()) {
+            throw new StartRefused(
+                    directory
+                            + " belongs to no cluster, and links.listen is set. A member that has"
+                            + " lost its directory must not become an empty single node: for a"
+                            + " single node, remove links.listen; for a cluster, also of one node,"
+                            + " set cluster.name, cluster.secret-file and cluster.founders");
         }
         return PendingNode.begin(config, machines == null ? Services.of() : machines, procedures);
     }

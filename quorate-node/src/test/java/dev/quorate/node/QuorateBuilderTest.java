@@ -265,6 +265,16 @@ class QuorateBuilderTest {
     }
 
     @Test
+    void anEmptiedMemberWithLinksBecomesNoSingleNode() {
+        assertThatThrownBy(() ->
+                        Quorate.builder(directory.resolve("emptied"))
+                                .setting("links.listen", "127.0.0.1:7400")
+                                .begin())
+                .isInstanceOf(StartRefused.class)
+                .hasMessageContainingAll("remove links.listen", "cluster.founders");
+    }
+
+    @Test
     void unusableSettingsAreNamed() throws IOException {
         assertThatThrownBy(Quorate.builder(home(0)).cluster("orders").secret(secret)::begin)
                 .isInstanceOf(ConfigRefused.class)

@@ -16,6 +16,7 @@ command -v ip >/dev/null && command -v nft >/dev/null || missing+=(iproute2 nfta
 compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || command -v postgres >/dev/null || missing+=(postgresql)
 command -v cc >/dev/null || missing+=(gcc libc6-dev)
 command -v socat >/dev/null && command -v ps >/dev/null || missing+=(socat procps)
+command -v debootstrap >/dev/null && command -v systemd-nspawn >/dev/null || missing+=(debootstrap systemd-container)
 if [ ${#missing[@]} -gt 0 ]; then
     $sudo apt-get update -q || echo "apt-get update failed; trying the install anyway"
     DEBIAN_FRONTEND=noninteractive $sudo apt-get install -q -y --no-install-recommends "${missing[@]}"
@@ -40,6 +41,22 @@ fi
 if [ -z "${QUORATE_TEST_WEED:-}" ] && command -v micromamba >/dev/null; then
     export QUORATE_TEST_WEED=$PWD/target/programs/seaweedfs/bin/weed
     [ -x "$QUORATE_TEST_WEED" ] || micromamba create -q -y -p "${QUORATE_TEST_WEED%/bin/weed}" -c conda-forge 'seaweedfs>=4.18' || exit 1
+fi
+
+# The control plane of Kubernetes, without a kubelet.
+if [ -z "${QUORATE_TEST_KUBERNETES:-}" ] && command -v micromamba >/dev/null; then
+    export QUORATE_TEST_KUBERNETES=$PWD/target/programs/kubernetes/bin
+    [ -x "$QUORATE_TEST_KUBERNETES/kube-apiserver" ] ||
+        micromamba create -q -y -p "${QUORATE_TEST_KUBERNETES%/bin}" -c conda-forge kubernetes-server kubernetes-client etcd || exit 1
+fi
+
+# A minimal Debian with systemd, which tests boot as a container. It is renamed when it is complete.
+if [ -z "${QUORATE_TEST_DEBIAN:-}" ] && [ "$(id -u)" = 0 ]; then
+    export QUORATE_TEST_DEBIAN=$PWD/target/programs/debian
+    if [ ! -d "$QUORATE_TEST_DEBIAN" ]; then
+        debootstrap --variant=minbase --include=systemd,systemd-sysv,dbus bookworm "$QUORATE_TEST_DEBIAN.new" | tail -n 3
+        mv "$QUORATE_TEST_DEBIAN.new" "$QUORATE_TEST_DEBIAN"
+    fi
 fi
 
 [ -n "${QUORATE_TEST_DATA:-}" ] || [ ! -d ../shared/data ] || QUORATE_TEST_DATA=../shared/data

@@ -49,12 +49,14 @@ spec:
     metadata:
       labels: {app: quorate}
     spec:
-      terminationGracePeriodSeconds: 90
+      # An update deletes a pod even while another one is down. preStop then keeps it running.
+      terminationGracePeriodSeconds: 3660
       # Kubernetes would set variables such as QUORATE_REDIS_PORT, which Quorate refuses as settings
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
+        seccompProfile: {type: RuntimeDefault}
         fsGroup: 10001
         # otherwise each mount lets the group read all files, and the node refuses such keys
         fsGroupChangePolicy: OnRootMismatch
@@ -76,6 +78,12 @@ spec:
               [ ! -e /var/lib/quorate/node ] || chmod -R go-rwx /var/lib/quorate/node
           volumeMounts:
             - {name: data, mountPath: /var/lib/quorate}
+          resources:
+            requests: {cpu: 100m, memory: 64Mi}
+            limits: {memory: 64Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
       containers:
         - name: quorate
           image: quorate
@@ -123,11 +131,14 @@ spec:
           lifecycle:
             preStop:
               exec:
-                command: [quorate, safe-to-stop, --wait, 30s, --admin, "127.0.0.1:8081"]
+                command: [quorate, safe-to-stop, --wait, 1h, --admin, "127.0.0.1:8081"]
           # the node sizes its heap and caches from the limit
           resources:
             requests: {cpu: "1", memory: 2Gi}
             limits: {memory: 2Gi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/quorate}
             - {name: secret, mountPath: /run/secrets/quorate, readOnly: true}

@@ -23,7 +23,7 @@ public final class CompanionSettings {
         try {
             ListenerSettings.requireGuards(config);
         } catch (ConfigRefused refused) {
-            throw new CommandFailure(String.valueOf(refused.getMessage()));
+            throw new CommandFailure(String.valueOf(refused.getMessage()), refused);
         }
         if (isSet(config, SettingKey.ADMIN_LISTEN)) {
             require(config, SettingKey.ADMIN_CERTIFICATE, SettingKey.ADMIN_TLS);
@@ -34,9 +34,10 @@ public final class CompanionSettings {
 
     private static void require(QuorateConfig config, SettingKey guard, SettingKey companion) {
         if (isSet(config, guard) && !isSet(config, companion)) {
-            throw new CommandFailure(
+            String sentence =
                     "%s protects nothing without %s: clients would connect without TLS. Set both, or neither."
-                            .formatted(guard.key(), companion.key()));
+                            .formatted(guard.key(), companion.key());
+            throw new CommandFailure(sentence, new ConfigRefused(sentence));
         }
     }
 

@@ -5,16 +5,23 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.admin.http.AdminRoutes;
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.app.systemd.SystemdNotifier;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.SettingKey;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.node.formation.FirstStart;
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
+import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// A node with `cluster.founders` before it belongs to a cluster. It has no admin interface yet, so
@@ -37,8 +44,10 @@ public final class WaitingNode {
                         .anyMatch(key -> environment.containsKey(key.variable()));
         if (isConfigured && !Files.exists(file)) {
             new NodeDirectory(directory).create();
-            Files.writeString(
-                    file, "# Variables such as QUORATE_CLUSTER_NAME override this file.\n");
+            DurableFiles.replace(
+                    file,
+                    Bytes.utf8("# Variables such as QUORATE_CLUSTER_NAME override this file.\n"),
+                    Readers.ALL);
         }
     }
 
@@ -51,7 +60,19 @@ public final class WaitingNode {
             FirstStart start = new FirstStart(config);
             if (start.isNeeded()) {
                 RunningNode.check(config);
-                run(start, config.doors().admin());
+                try (ScheduledExecutorService reports =
+                        Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().factory())) {
+                    var _ =
+                            reports.scheduleWithFixedDelay(
+                                    () ->
+                                            SystemdNotifier.status(
+                                                    System.getenv(),
+                                                    STATE + ": " + start.waitingFor()),
+                                    1,
+                                    1,
+                                    TimeUnit.SECONDS);
+                    run(start, config.doors().admin());
+                }
             }
         } catch (ConfigRefused | StartRefused e) {
             throw new CommandFailure(String.valueOf(e.getMessage()), e);

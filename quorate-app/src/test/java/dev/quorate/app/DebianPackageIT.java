@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quorate.admin.BuildVersion;
 import dev.quorate.app.cluster.FreePorts;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,19 +38,25 @@ class DebianPackageIT {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg")), "this system has no dpkg");
         root = Files.createDirectory(directory.resolve("root"));
         architecture = run("dpkg", "--print-architecture").strip();
-        List<Path> packages = new ArrayList<>();
-        try (DirectoryStream<Path> found =
-                Files.newDirectoryStream(
-                        Path.of("target"),
-                        "quorate_"
-                                + BuildVersion.current().replace('-', '~')
-                                + "_"
-                                + architecture
-                                + ".deb")) {
-            found.forEach(packages::add);
-        }
-        assumeTrue(!packages.isEmpty(), "packages need -Pfull, without -Dfast");
-        packageFile = packages.getFirst().toAbsolutePath();
+        packageFile = builtPackage();
+    }
+
+    /// The package for this machine.
+    static Path builtPackage() throws IOException {
+        byte[] architecture =
+                new ProcessBuilder("dpkg", "--print-architecture")
+                        .start()
+                        .getInputStream()
+                        .readAllBytes();
+        Path built =
+                Path.of(
+                        "target",
+                        "quorate_%s_%s.deb"
+                                .formatted(
+                                        BuildVersion.current().replace('-', '~'),
+                                        new String(architecture, UTF_8).strip()));
+        assumeTrue(Files.exists(built), "packages need -Pfull, without -Dfast");
+        return built.toAbsolutePath();
     }
 
     @Test

@@ -2,6 +2,10 @@ package dev.quorate.app.cluster;
 
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
+import dev.quorate.types.Bytes;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -19,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public record ClusterLocator(List<Node> nodes) {
     /// Default directory of `quorate dev`.
     public static final Path DEFAULT_DIRECTORY = Path.of(".quorate", "dev");
+
+    /// The admin address of a node's last start, and the file of its certificate, each in a line.
+    private static final String RECORD = "node.admin";
 
     /// One node.
     ///
@@ -75,6 +82,56 @@ public record ClusterLocator(List<Node> nodes) {
         if (!Files.exists(directory.resolve(QuorateConfig.FILE))) {
             return null;
         }
+        Node recorded = recorded(directory);
+        if (recorded != null && PidFile.process(directory).isPresent()) {
+            return recorded;
+        }
+        Node configured = configured(directory);
+        if (configured == null && recorded == null) {
+            throw new CommandFailure(
+                    "The node in "
+                            + directory
+                            + " has no admin interface: set admin.listen or admin.tls.");
+        }
+        return configured == null ? recorded : configured;
+    }
+
+    /// Records the admin address of the node that this process starts. Its settings may come from
+    /// variables that commands do not have.
+    public static void recordOwn(Path directory) throws IOException {
+        Node own;
+        try {
+            own = configured(directory);
+        } catch (CommandFailure _) {
+            return; // the start reports invalid settings
+        }
+        if (own == null) {
+            Files.deleteIfExists(directory.resolve(RECORD));
+        } else {
+            String certificate =
+                    own.certificate() == null ? "" : directory.relativize(own.certificate()) + "\n";
+            DurableFiles.replace(
+                    directory.resolve(RECORD),
+                    Bytes.utf8(own.admin() + "\n" + certificate),
+                    Readers.ALL);
+        }
+    }
+
+    private static @Nullable Node recorded(Path directory) {
+        try {
+            List<String> lines = Files.readAllLines(directory.resolve(RECORD));
+            return lines.isEmpty()
+                    ? null
+                    : new Node(
+                            url(lines.getFirst()),
+                            directory,
+                            lines.size() < 2 ? null : directory.resolve(lines.get(1)));
+        } catch (IOException _) {
+            return null;
+        }
+    }
+
+    private static @Nullable Node configured(Path directory) {
         try {
             QuorateConfig.Doors doors = QuorateConfig.load(directory).doors();
             if (!doors.admin().isEmpty()) {
@@ -82,10 +139,7 @@ public record ClusterLocator(List<Node> nodes) {
             }
             QuorateConfig.AdminTls tls = doors.adminTls();
             if (tls.listen().isEmpty()) {
-                throw new CommandFailure(
-                        "The node in "
-                                + directory
-                                + " has no admin interface: set admin.listen or admin.tls.");
+                return null;
             }
             String address = tls.listen().replaceFirst("^(0\\.0\\.0\\.0|\\[::]):", "127.0.0.1:");
             return new Node(

@@ -51,8 +51,8 @@ public final class SystemdNotifier implements AutoCloseable {
 
     /// Starts a notifier if systemd has set NOTIFY_SOCKET; otherwise returns null.
     public static @Nullable SystemdNotifier start(Map<String, String> environment, Watch watch) {
-        String address = environment.getOrDefault("NOTIFY_SOCKET", "");
-        if (address.isEmpty() || !System.getProperty("os.name", "").equals("Linux")) {
+        String address = socketIn(environment);
+        if (address.isEmpty()) {
             return null;
         }
         try {
@@ -63,6 +63,24 @@ public final class SystemdNotifier implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn("Notifications to systemd are disabled: {}", e.getMessage());
             return null;
+        }
+    }
+
+    private static String socketIn(Map<String, String> environment) {
+        return System.getProperty("os.name", "").equals("Linux")
+                ? environment.getOrDefault("NOTIFY_SOCKET", "")
+                : "";
+    }
+
+    /// Reports the state of a node that does not run yet, if systemd has set NOTIFY_SOCKET.
+    public static void status(Map<String, String> environment, String status) {
+        String address = socketIn(environment);
+        if (!address.isEmpty()) {
+            try {
+                new NotifySocket(address).send("STATUS=" + status.replace('\n', ' ') + "\n");
+            } catch (IOException e) {
+                LOG.debug("Notification to systemd failed: {}", e.getMessage());
+            }
         }
     }
 

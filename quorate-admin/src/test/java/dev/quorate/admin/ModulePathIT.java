@@ -88,7 +88,6 @@ class ModulePathIT {
                                 "--add-modules=ALL-MODULE-PATH",
                                 "--enable-native-access=io.netty.common,dev.quorate.storage,dev.quorate.transport",
                                 "--illegal-native-access=deny",
-                                "--sun-misc-unsafe-memory-access=allow",
                                 "-p",
                                 modules + File.pathSeparator + classes,
                                 "-m",

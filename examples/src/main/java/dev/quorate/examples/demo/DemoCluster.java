@@ -90,7 +90,6 @@ final class DemoCluster {
                         "-XX:TieredStopAtLevel=1",
                         "-XX:-UsePerfData",
                         "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
                         "-Djava.io.tmpdir=" + node.getParent(),
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -61,7 +61,6 @@ public final class JavaCommand {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("--enable-native-access=ALL-UNNAMED");
-        command.add("--sun-misc-unsafe-memory-access=allow");
         String more = System.getProperty(OPTIONS, "");
         command.addAll(memoryOptions(List.of(arguments), more));
         command.add("-XX:+ExitOnOutOfMemoryError");

@@ -2,7 +2,7 @@ package dev.quorate.node.runtime;
 
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
-import org.jctools.queues.MpscUnboundedArrayQueue;
+import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /// Work queue of a lane. Putting never blocks and never fails: the core's credits already limit the
@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 public final class LaneQueue<T> {
     private static final int CHUNK = 256;
 
-    private final MpscUnboundedArrayQueue<T> queue = new MpscUnboundedArrayQueue<>(CHUNK);
+    private final MpscUnboundedAtomicArrayQueue<T> queue =
+            new MpscUnboundedAtomicArrayQueue<>(CHUNK);
     private final Signal signal = new Signal();
     private volatile boolean closed;
 

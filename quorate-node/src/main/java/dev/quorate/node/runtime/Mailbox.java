@@ -5,8 +5,8 @@ import dev.quorate.core.NodeInput;
 import dev.quorate.lane.Completions;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jctools.queues.MpscArrayQueue;
-import org.jctools.queues.MpscUnboundedArrayQueue;
+import org.jctools.queues.atomic.MpscAtomicArrayQueue;
+import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /// The reactor's input queues, one per source so that none can fill another: results of lanes are
@@ -16,10 +16,10 @@ public final class Mailbox implements Completions {
     private static final int CHUNK = 1024;
     private static final int SMALL_BYTES = 16 << 10;
 
-    private final MpscUnboundedArrayQueue<NodeInput> completions =
-            new MpscUnboundedArrayQueue<>(CHUNK);
-    private final MpscArrayQueue<FromPeer> peers;
-    private final MpscArrayQueue<ClientRequest> clients;
+    private final MpscUnboundedAtomicArrayQueue<NodeInput> completions =
+            new MpscUnboundedAtomicArrayQueue<>(CHUNK);
+    private final MpscAtomicArrayQueue<FromPeer> peers;
+    private final MpscAtomicArrayQueue<ClientRequest> clients;
     private final AtomicLong peerBytes = new AtomicLong();
     private final AtomicLong clientBytes = new AtomicLong();
     private final AtomicInteger missingWrites = new AtomicInteger();
@@ -43,8 +43,8 @@ public final class Mailbox implements Completions {
     public Mailbox(Bounds bounds, Runnable wake) {
         this.bounds = bounds;
         this.wake = wake;
-        peers = new MpscArrayQueue<>(bounds.peerMessages());
-        clients = new MpscArrayQueue<>(bounds.requests());
+        peers = new MpscAtomicArrayQueue<>(bounds.peerMessages());
+        clients = new MpscAtomicArrayQueue<>(bounds.requests());
     }
 
     @Override

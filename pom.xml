@@ -65,6 +65,7 @@
     <jctools.version>4.0.5</jctools.version>
     <jedis.version>6.0.0</jedis.version>
     <jgrapht.version>1.5.3</jgrapht.version>
+    <jimfs.version>1.3.2</jimfs.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jts.version>1.20.0</jts.version>
     <junit.version>6.1.3</junit.version>
@@ -84,7 +85,7 @@
     <spring-session.version>4.0.6</spring-session.version>
     <tpch.version>1.4</tpch.version>
     <!-- flags every JVM of ours runs with: native QUIC and RocksDB need native access -->
-    <jvm.native>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.native>
+    <jvm.native>--enable-native-access=ALL-UNNAMED</jvm.native>
     <!-- without the second compiler, whose work pays only in tests that compute for minutes -->
     <surefire.args>-Xmx1g -XX:TieredStopAtLevel=1</surefire.args>
     <!-- for modules whose tests only compute; only Linux has the option for huge pages -->
@@ -168,6 +169,7 @@
           <exclusion><groupId>org.glassfish.jaxb</groupId><artifactId>jaxb-runtime</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <dependency><groupId>com.google.jimfs</groupId><artifactId>jimfs</artifactId><version>${jimfs.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version></dependency>
       <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><version>${lettuce.version}</version></dependency>
@@ -340,6 +342,8 @@
             <configuration>
               <version>[25,)</version>
               <discoverToolchains>true</discoverToolchains>
+              <!-- also for Maven's own JDK, or the steps that run `java` would take that of the PATH -->
+              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>

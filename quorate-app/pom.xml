@@ -11,6 +11,7 @@
   <description>The quorate command and the ready-to-run node.</description>
 
   <properties>
+    <program.classpath>${project.build.directory}/${project.build.finalName}.jar${path.separator}${project.build.directory}/lib/*</program.classpath>
     <crash.rounds>5</crash.rounds>
     <tests.parallel>true</tests.parallel>
   </properties>
@@ -242,9 +243,15 @@
             <phase>package</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <executable>${project.basedir}/../quorate</executable>
-              <arguments><argument>rehearse</argument></arguments>
-              <environmentVariables><QUORATE_BUILD>never</QUORATE_BUILD></environmentVariables>
+              <executable>java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>--enable-native-access=ALL-UNNAMED</argument>
+                <argument>-cp</argument>
+                <argument>${program.classpath}</argument>
+                <argument>dev.quorate.app.ClassCacheBuilder</argument>
+              </arguments>
+              <environmentVariables><LC_ALL>C.UTF-8</LC_ALL></environmentVariables>
             </configuration>
           </execution>
         </executions>
@@ -255,7 +262,7 @@
         <configuration>
           <systemPropertyVariables>
             <crash.rounds>${crash.rounds}</crash.rounds>
-            <quorate.classpath>${project.build.directory}/${project.build.finalName}.jar${path.separator}${project.build.directory}/lib/*</quorate.classpath>
+            <quorate.classpath>${program.classpath}</quorate.classpath>
             <quorate.node.heap>512m</quorate.node.heap>
             <!-- these processes live for seconds, most of which the second compiler would take -->
             <quorate.node.options>-XX:TieredStopAtLevel=1</quorate.node.options>
@@ -332,9 +339,14 @@
                 <phase>${archives.phase}</phase>
                 <goals><goal>exec</goal></goals>
                 <configuration>
-                  <executable>${project.basedir}/../quorate</executable>
-                  <arguments><argument>completion</argument></arguments>
-                  <environmentVariables><QUORATE_BUILD>never</QUORATE_BUILD></environmentVariables>
+                  <executable>java</executable>
+                  <arguments>
+                    <argument>-XX:TieredStopAtLevel=1</argument>
+                    <argument>-cp</argument>
+                    <argument>${program.classpath}</argument>
+                    <argument>dev.quorate.app.Main</argument>
+                    <argument>completion</argument>
+                  </arguments>
                   <outputFile>${project.build.directory}/completion/quorate</outputFile>
                 </configuration>
               </execution>
@@ -343,11 +355,9 @@
                 <phase>${archives.phase}</phase>
                 <goals><goal>exec</goal></goals>
                 <configuration>
-                  <executable>bash</executable>
+                  <executable>java</executable>
                   <arguments>
-                    <argument>-ec</argument>
-                    <argument>. ../tools/jdk.sh; exec "$(find_jdk)/bin/java" -XX:TieredStopAtLevel=1 "$@"</argument>
-                    <argument>java</argument>
+                    <argument>-XX:TieredStopAtLevel=1</argument>
                     <argument>src/packaging/PackageDocuments.java</argument>
                     <argument>${settings.localRepository}</argument>
                     <argument>${project.version}</argument>

@@ -1,22 +1,32 @@
 # Sourced by the scripts: finds a JDK that Quorate runs on, and runs its programs.
 
-jdk_release() { # the feature release of a JDK's home, 0 if it is none
-    local version
-    [ -x "$1/bin/java" ] || { echo 0; return; }
-    version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release" 2>/dev/null || true)
-    [ -n "$version" ] || version=$("$1/bin/java" -version 2>&1 | sed -n '1s/.*"\([0-9]*\).*/\1/p')
-    echo "${version:-0}"
+is_jdk_25() { # whether a directory is the home of a JDK 25 or later
+    local release
+    release=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release" 2>/dev/null || true)
+    [ -x "$1/bin/java" ] && [ "${release:-0}" -ge 25 ]
+}
+
+home_of() { # prints the home of a `java` command
+    local java
+    java=$(readlink -f "$1")
+    if [ -f "${java%/bin/java}/release" ]; then
+        echo "${java%/bin/java}"
+    else # a shim, such as those of macOS, asdf and jenv
+        "$1" -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p'
+    fi
 }
 
 find_jdk() { # prints the home of a JDK 25 or later, or says what to install
     local home java
-    java=$(command -v java || true)
-    for home in "${JAVA_HOME:-}" "${java:+$(dirname "$(dirname "$(readlink -f "$java")")")}" \
-        /usr/lib/jvm/* ~/.sdkman/candidates/java/* ~/.jdks/* /opt/* \
-        /Library/Java/JavaVirtualMachines/*/Contents/Home; do
-        [ -n "$home" ] && [ "$(jdk_release "$home")" -ge 25 ] && { echo "$home"; return; }
+    for java in "${JAVA_HOME:+$JAVA_HOME/bin/java}" "$(command -v java || true)"; do
+        [ -x "$java" ] && home=$(home_of "$java") && is_jdk_25 "$home" && { echo "$home"; return; }
     done
-    echo "Quorate needs a JDK 25 or later and found none (looked at JAVA_HOME, PATH, /usr/lib/jvm, ~/.sdkman, ~/.jdks, /opt, /Library/Java). Install one, for example Eclipse Temurin 25 (https://adoptium.net), or set JAVA_HOME." >&2
+    for home in /usr/lib/jvm/* ~/.sdkman/candidates/java/* ~/.jdks/* /opt/* \
+        {,~}/Library/Java/JavaVirtualMachines/*/Contents/Home \
+        {/opt/homebrew,/usr/local}/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
+        is_jdk_25 "$home" && { echo "$home"; return; }
+    done
+    echo "Quorate needs a JDK 25 or later and found none (looked at JAVA_HOME, PATH, /usr/lib/jvm, ~/.sdkman, ~/.jdks, /opt, /Library/Java and Homebrew). Install one, for example Eclipse Temurin 25 (https://adoptium.net), or set JAVA_HOME." >&2
     return 69
 }
 
@@ -31,10 +41,11 @@ run_java() { # run_java JAR LIBRARIES MAIN ARGUMENT...: replaces this shell by a
     # `quorate lock` gives these back to its command.
     export QUORATE_CALLER_LC_ALL=${LC_ALL:-} QUORATE_CALLER_MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-}
     # Without it Java cannot use paths with letters beyond ASCII where the locale is C.
-    export LC_ALL=C.UTF-8
+    # macOS always uses UTF-8 for them, and may lack this locale.
+    [[ $OSTYPE == darwin* ]] || export LC_ALL=C.UTF-8
     # Each arena of glibc keeps freed memory, and by default there are eight for each processor.
     export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
-    java=("$jdk/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
+    java=("$jdk/bin/java" --enable-native-access=ALL-UNNAMED
         -XX:+ExitOnOutOfMemoryError "${fast[@]}")
     memory=-Xmx1g
     [[ "$own $inherited" =~ $collector ]] || memory+=' -XX:+UseSerialGC'

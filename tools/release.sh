@@ -20,7 +20,7 @@ command -v sha256sum >/dev/null || sha256=(shasum -a 256)
 
 export_sources() {
     sources=$(mktemp -d "$work/sources.XXXXXX")
-    git -C "$root" archive HEAD | tar -x -C "$sources"
+    git -C "$root" archive HEAD | tar -xf - -C "$sources"
     cd "$sources"
 }
 

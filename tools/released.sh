@@ -31,7 +31,7 @@ work=$(mktemp -d)
 partial=$release.$$
 trap 'rm -rf "$work" "$partial"' EXIT
 mkdir -p "$partial"
-git archive "$hash" | tar x -C "$work"
+git archive "$hash" | tar -xf - -C "$work"
 # without the current build's own jars, which have the same classes
 classpath=$(find "${libraries[@]}" -name '*.jar' ! -name 'quorate-*' | LC_ALL=C sort | tr '\n' ':')$work/program.classes
 

@@ -14,7 +14,7 @@ fi
 
 rm -rf "$book" "$site"
 mkdir -p "$book/src"
-tar -c ./*.md docs deploy examples/src | tar -x -C "$book/src"
+tar -cf - ./*.md docs deploy examples/src | tar -xf - -C "$book/src"
 printf '# Javadoc\n\nThe [Javadoc](api/index.html) describes the Java API, and has its own search.\n' >"$book/src/javadoc.md"
 echo ':root { --content-max-width: 950px; }' >"$book/wide.css"
 cat >"$book/book.toml" <<'TOML'
@@ -46,10 +46,10 @@ pages_in() { # DIRECTORY: its pages, as chapters below its index
 }
 {
     printf '[Quorate](README.md)\n[Contents](docs/README.md)\n'
-    sed -nE 's|^## (.*)|\n# \1\n|p; s|^- (\[[^]]*\])\(([^)]*)\).*|- \1(docs/\2)|p' docs/README.md | sed 's|docs/\.\./||' |
+    sed -nE 's|^## (.*)|# \1|p; s|^- (\[[^]]*\])\(([^)]*)\).*|- \1(docs/\2)|p' docs/README.md | sed 's|docs/\.\./||' |
         while IFS= read -r line; do
-            echo "$line"
-            [[ $line != '# Reference' ]] || printf '\n- [Javadoc](javadoc.md)'
+            if [[ $line == '# '* ]]; then printf '\n%s\n\n' "$line"; else echo "$line"; fi
+            [[ $line != '# Reference' ]] || echo '- [Javadoc](javadoc.md)'
             [[ ! $line =~ \((.*)/README\.md\) ]] || pages_in "${BASH_REMATCH[1]}"
         done
 } >"$book/src/SUMMARY.md"

@@ -81,9 +81,10 @@ class TidyTest {
                     "\\bFiles\\.(move|[gs]etPosixFilePermissions)\\(|asFileAttribute|supportedFileAttributeViews|getFD\\(|renameTo\\(|FileChannel\\.open\\(\\w+(,"
                         + " \\w*\\.?READ)?\\)");
 
+    /// `SnapshotFile` opens a channel only to read.
     private static final Pattern MAY_USE_SYSTEM_RULES =
             Pattern.compile(
-                    "DurableFiles\\.java|src/test|^(quorate-bench|quorate-peers|examples|tools)/");
+                    "(DurableFiles|SnapshotFile)\\.java|src/test|^(quorate-bench|quorate-peers|examples|tools)/");
 
     private static final Pattern VERSION_COMPARISON =
             Pattern.compile(" [<>]=? ClusterVersion\\.V\\d");

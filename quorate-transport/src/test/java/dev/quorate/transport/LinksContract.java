@@ -27,6 +27,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /// Tests of the links between nodes, for QUIC and TCP, with sockets on loopback.
 abstract class LinksContract {
@@ -275,6 +277,7 @@ abstract class LinksContract {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
     void peerIsReachedWhereItConnectsFromWhileItsKnownAddressIsSilent() throws IOException {
         // given a peer, and the same port of another host that never answers
         Node two = cluster.start(N2);

@@ -18,6 +18,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// The files are compiled against the modules of this build. With `-Dtutorial.repository=URL`, the
 /// page's commands for Maven and Gradle build them from that release instead, with empty caches.
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "the page has commands of bash")
 class TutorialIT {
     private static final String REPOSITORY = System.getProperty("tutorial.repository", "");
     private static final Pattern FILE = Pattern.compile("(?ms)`([^`\\s]+)`:\n\n```\\w+\n(.*?)^```");

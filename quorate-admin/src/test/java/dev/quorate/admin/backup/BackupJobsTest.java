@@ -185,12 +185,12 @@ class BackupJobsTest {
             assertThat(backupsIn(directory)).isEmpty();
             assertThat(problems(directory))
                     .contains(killed + " is incomplete")
-                    .doesNotContain(running.path() + " ");
+                    .doesNotContain(running.path().getParent() + " ");
             assertThat(killed)
                     .as("a new file would make its writer's clean-up fail")
                     .isEmptyDirectory();
             UnfinishedBackup.deleteAbandoned(directory);
-            assertThat(BackupTargets.list(directory)).containsExactly(running.path());
+            assertThat(BackupTargets.list(directory)).containsExactly(running.path().getParent());
         }
         assertThat(directory).isEmptyDirectory();
     }

@@ -104,8 +104,8 @@ class ArchitectureTest {
             List.of(
                     new Cycle(
                             "node",
-                            "call coordination health liveness memory peer query runtime"
-                                    + " supervision transaction",
+                            "call call.body call.stepped call.view coordination health liveness"
+                                    + " memory peer query runtime supervision transaction",
                             "Quorate assembles the parts, which use released types beside it, such"
                                     + " as Scheduler and the exceptions"),
                     new Cycle(
@@ -117,6 +117,11 @@ class ArchitectureTest {
                             "cluster invariant operator workload world",
                             "the released test kit runs the parts, which use the Prng and Violation"
                                     + " that its signatures name"),
+                    new Cycle(
+                            "kvsim",
+                            "archive entities indexes plainport",
+                            "the released scenarios and test kit run the parts, which use their"
+                                    + " nested types and settings"),
                     new Cycle(
                             "metadata",
                             "codec rules",
@@ -279,7 +284,10 @@ class ArchitectureTest {
                 .resideInAPackage("dev.quorate.transport..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("dev.quorate.storage", "dev.quorate.storage.journal..", "dev.quorate.storage.snapshot..")
+                .resideInAnyPackage(
+                        "dev.quorate.storage",
+                        "dev.quorate.storage.journal..",
+                        "dev.quorate.storage.snapshot..")
                 .check(ALL);
     }
 

@@ -31,7 +31,7 @@ final class BarrierSteps implements PendingCall.Steps {
     private static final long STAND_IN_NANOS = SECOND_NANOS;
 
     private final CoordinationContext context;
-    private final RegistrySession session;
+    private final NodeLockSession session;
     private final PendingCall call;
     private final int parties;
     private final RegistryClaim claim;
@@ -44,7 +44,7 @@ final class BarrierSteps implements PendingCall.Steps {
 
     BarrierSteps(
             CoordinationContext context,
-            RegistrySession session,
+            NodeLockSession session,
             PendingCall call,
             CoordinationCall.AwaitBarrier barrier) {
         this.context = context;

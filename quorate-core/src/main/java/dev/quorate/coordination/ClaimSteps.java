@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// meanwhile, the call queues again.
 final class ClaimSteps implements PendingCall.Steps {
     private final CoordinationContext context;
-    private final RegistrySession session;
+    private final NodeLockSession session;
     private final PendingCall call;
     private final Supplier<RegistryClaim> claims;
     private final Predicate<RegistryClaim> isGranted;
@@ -21,7 +21,7 @@ final class ClaimSteps implements PendingCall.Steps {
 
     private ClaimSteps(
             CoordinationContext context,
-            RegistrySession session,
+            NodeLockSession session,
             PendingCall call,
             Supplier<RegistryClaim> claims,
             Predicate<RegistryClaim> isGranted) {
@@ -35,7 +35,7 @@ final class ClaimSteps implements PendingCall.Steps {
 
     static ClaimSteps of(
             CoordinationContext context,
-            RegistrySession session,
+            NodeLockSession session,
             PendingCall call,
             CoordinationCall.Lock lock) {
         long replyNanos =
@@ -62,7 +62,7 @@ final class ClaimSteps implements PendingCall.Steps {
 
     static ClaimSteps of(
             CoordinationContext context,
-            RegistrySession session,
+            NodeLockSession session,
             PendingCall call,
             CoordinationCall.Enlist enlist) {
         return new ClaimSteps(

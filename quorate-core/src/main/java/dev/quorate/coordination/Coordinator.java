@@ -34,7 +34,7 @@ public final class Coordinator implements CoordinationMachine {
 
     private final long originNanos;
     private final CoordinationContext context;
-    private final RegistrySession session;
+    private final NodeLockSession session;
     private final RunningCalls calls;
     private final Map<DescriptorId, HeldDescriptor> descriptors = new TreeMap<>();
     private final Map<Long, HeldDescriptor> leases = new TreeMap<>();
@@ -58,7 +58,7 @@ public final class Coordinator implements CoordinationMachine {
         originNanos = now.nanos();
         context = new CoordinationContext(self, random, effects);
         calls = new RunningCalls(context);
-        session = new RegistrySession(context, calls::queueChanged);
+        session = new NodeLockSession(context, calls::queueChanged);
     }
 
     /// A limit in nanoseconds, between zero and a value that can be added to any time.

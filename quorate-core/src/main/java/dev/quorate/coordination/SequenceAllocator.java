@@ -59,7 +59,7 @@ final class SequenceAllocator {
     private record Waiter(PendingCall call, long count, @Nullable Block block) {}
 
     private final CoordinationContext context;
-    private final RegistrySession session;
+    private final NodeLockSession session;
     private final String name;
     private final List<Waiter> waiters = new ArrayList<>();
     private final List<Waiter> proposed = new ArrayList<>();
@@ -74,7 +74,7 @@ final class SequenceAllocator {
     private CallResult.Refused failure = PendingCall.TIMED_OUT;
 
     /// @param name empty for the surrogate keys
-    SequenceAllocator(CoordinationContext context, RegistrySession session, String name) {
+    SequenceAllocator(CoordinationContext context, NodeLockSession session, String name) {
         this.context = context;
         this.session = session;
         this.name = name;

@@ -28,7 +28,7 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
-import dev.quorate.node.call.TransactionCalls;
+import dev.quorate.node.call.body.TransactionCalls;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.node.transaction.TransactionJob;
 import dev.quorate.node.transaction.TransactionRunner;

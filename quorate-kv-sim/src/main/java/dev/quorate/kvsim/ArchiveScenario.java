@@ -1,5 +1,7 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.kvsim.archive.ArchiveRun;
+import dev.quorate.kvsim.archive.SimBank;
 import dev.quorate.raft.RaftConfig;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;

@@ -1,6 +1,13 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.api.StateMachine;
+import dev.quorate.kvsim.archive.BankArchive;
+import dev.quorate.kvsim.archive.SimBank;
+import dev.quorate.kvsim.cluster.ClusterRest;
+import dev.quorate.kvsim.cluster.Disaster;
+import dev.quorate.kvsim.cluster.MoveOperator;
+import dev.quorate.kvsim.cluster.SimArchive;
+import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.Survivors;
 import dev.quorate.sim.Faults;

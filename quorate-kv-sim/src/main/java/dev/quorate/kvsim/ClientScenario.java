@@ -1,6 +1,20 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.entities.Entities;
+import dev.quorate.kvsim.clients.ClientLists;
+import dev.quorate.kvsim.clients.ClientLocks;
+import dev.quorate.kvsim.clients.ClientRecipes;
+import dev.quorate.kvsim.clients.GreedyLoaders;
+import dev.quorate.kvsim.clients.ServedLists;
+import dev.quorate.kvsim.clients.SimClient;
+import dev.quorate.kvsim.cluster.ClientPorts;
+import dev.quorate.kvsim.cluster.ClusterRest;
+import dev.quorate.kvsim.cluster.MoveOperator;
+import dev.quorate.kvsim.cluster.SimProgram;
+import dev.quorate.kvsim.cluster.SimSocket;
+import dev.quorate.kvsim.entities.SimEntities;
+import dev.quorate.kvsim.services.NumberLists;
+import dev.quorate.kvsim.services.SimService;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.node.call.ResultLimits;
 import dev.quorate.raft.RaftConfig;

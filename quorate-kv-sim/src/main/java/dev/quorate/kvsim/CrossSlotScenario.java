@@ -1,6 +1,10 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.core.NodeConfig;
+import dev.quorate.kvsim.cluster.ClusterRest;
+import dev.quorate.kvsim.cluster.MoveOperator;
+import dev.quorate.kvsim.cluster.StoredRows;
+import dev.quorate.kvsim.plainport.CrossSlotStore;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;

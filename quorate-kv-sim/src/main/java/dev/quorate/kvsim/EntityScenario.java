@@ -1,6 +1,15 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.entities.Entities;
+import dev.quorate.kvsim.cluster.ClusterRest;
+import dev.quorate.kvsim.cluster.Disaster;
+import dev.quorate.kvsim.cluster.SimArchive;
+import dev.quorate.kvsim.cluster.StoredRows;
+import dev.quorate.kvsim.entities.AdaptedLists;
+import dev.quorate.kvsim.entities.EntityClients;
+import dev.quorate.kvsim.entities.EvolvingEntity;
+import dev.quorate.kvsim.entities.RecoveredEntities;
+import dev.quorate.kvsim.entities.SimEntities;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.node.backup.ChangeSource;
 import dev.quorate.sim.Prng;
@@ -102,7 +111,7 @@ public enum EntityScenario implements CountingScenario {
     }
 
     /// Ends faults and load, and waits until all timers have fired.
-    static void awaitTimers(SimEntities program) {
+    public static void awaitTimers(SimEntities program) {
         program.settle();
         // only the results of idempotency keys remain; some replicas may have an earlier lower
         // bound
@@ -193,7 +202,7 @@ public enum EntityScenario implements CountingScenario {
         program.count("restores");
     }
 
-    static void awaitEmpty(SimEntities program) {
+    public static void awaitEmpty(SimEntities program) {
         awaitMachines(
                 program,
                 "the space of deleted entities",
@@ -201,19 +210,19 @@ public enum EntityScenario implements CountingScenario {
     }
 
     /// Keeps each backup with the changes after it.
-    static final class Moments extends SimArchive {
+    public static final class Moments extends SimArchive {
         private final SimEntities entities;
         private final List<Stretch> stretches = new ArrayList<>();
 
         private record Stretch(SimArchive.Backup base, List<ChangeSource.Round> rounds) {}
 
-        Moments(SimEntities program) {
+        public Moments(SimEntities program) {
             super(program, /* isCalm= */ false);
             entities = program;
         }
 
         /// Archives a load under faults.
-        void record(Consumer<EntitySimulation.Client> next) {
+        public void record(Consumer<EntitySimulation.Client> next) {
             resume();
             entities.load(next);
             entities.cluster.storm(1.5);
@@ -225,17 +234,17 @@ public enum EntityScenario implements CountingScenario {
         }
 
         @Override
-        void backedUp(SimArchive.Backup taken) {
+        public void backedUp(SimArchive.Backup taken) {
             stretches.add(new Stretch(taken, new ArrayList<>()));
         }
 
         @Override
-        void replay(SimArchive.Backup from, ChangeSource.Round round) {
+        public void replay(SimArchive.Backup from, ChangeSource.Round round) {
             stretches.getLast().rounds().add(round);
         }
 
         /// The pieces that restore a random moment.
-        SimArchive.Backup any(Prng random) {
+        public SimArchive.Backup any(Prng random) {
             Stretch one =
                     random.pick(
                             stretches.stream()

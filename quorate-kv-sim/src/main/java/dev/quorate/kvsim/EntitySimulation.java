@@ -3,6 +3,7 @@ package dev.quorate.kvsim;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Tasks;
+import dev.quorate.kvsim.entities.SimEntities;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;

@@ -1,5 +1,13 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.kvsim.cluster.ClusterRest;
+import dev.quorate.kvsim.cluster.MoveOperator;
+import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.kvsim.redis.RedisCall;
+import dev.quorate.kvsim.store.BackupOperator;
+import dev.quorate.kvsim.store.FinalChecks;
+import dev.quorate.kvsim.store.ProblemChecks;
+import dev.quorate.kvsim.store.SimStore;
 import dev.quorate.node.health.HealthMonitor;
 import dev.quorate.node.health.Problem;
 import dev.quorate.raft.RaftConfig;

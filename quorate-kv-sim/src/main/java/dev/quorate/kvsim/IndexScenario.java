@@ -1,5 +1,6 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.kvsim.indexes.IndexedItems;
 import dev.quorate.sim.SimCluster;
 import java.util.Locale;
 import java.util.Map;

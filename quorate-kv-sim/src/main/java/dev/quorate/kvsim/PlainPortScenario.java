@@ -1,5 +1,15 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.kvsim.cluster.ClusterRest;
+import dev.quorate.kvsim.plainport.DisjointKeys;
+import dev.quorate.kvsim.plainport.ExpiringPairs;
+import dev.quorate.kvsim.plainport.FullDisks;
+import dev.quorate.kvsim.plainport.GreedyClients;
+import dev.quorate.kvsim.plainport.LeavingClients;
+import dev.quorate.kvsim.plainport.LostReplies;
+import dev.quorate.kvsim.plainport.PlainPortStore;
+import dev.quorate.kvsim.plainport.ViewReaders;
+import dev.quorate.kvsim.plainport.WideRequests;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.types.ClusterVersion;

@@ -1,6 +1,9 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.gather.QueryLimits;
+import dev.quorate.kvsim.cluster.ClusterRest;
+import dev.quorate.kvsim.cluster.MoveOperator;
+import dev.quorate.kvsim.queries.SimQueries;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;

@@ -1,5 +1,13 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.kvsim.cluster.ClusterRest;
+import dev.quorate.kvsim.cluster.Disaster;
+import dev.quorate.kvsim.cluster.MoveOperator;
+import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.kvsim.services.NumberLists;
+import dev.quorate.kvsim.services.RecoveredService;
+import dev.quorate.kvsim.services.ServiceBackups;
+import dev.quorate.kvsim.services.SimService;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;

@@ -1,6 +1,16 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.core.NodeConfig;
+import dev.quorate.kvsim.cluster.ClusterRest;
+import dev.quorate.kvsim.cluster.Disaster;
+import dev.quorate.kvsim.cluster.MoveChecks;
+import dev.quorate.kvsim.cluster.MoveOperator;
+import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.kvsim.store.BackupOperator;
+import dev.quorate.kvsim.store.FinalChecks;
+import dev.quorate.kvsim.store.ProblemChecks;
+import dev.quorate.kvsim.store.RecoveredStore;
+import dev.quorate.kvsim.store.SimStore;
 import dev.quorate.raft.RaftConfig;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.Faults;
@@ -131,7 +141,7 @@ public enum StoreScenario implements CountingScenario {
         return drawFaults(random);
     }
 
-    static Faults drawFaults(Prng random) {
+    public static Faults drawFaults(Prng random) {
         Faults faults =
                 random.pick(
                         List.of(
@@ -144,7 +154,7 @@ public enum StoreScenario implements CountingScenario {
         return faults.withLossesMax(0);
     }
 
-    SimConfig config(Prng random) {
+    public SimConfig config(Prng random) {
         int nodes = this == STORE_RECOVER ? 3 + random.nextInt(3) : random.pick(List.of(3, 3, 4));
         int replicas = this == STORE_RECOVER ? random.pick(List.of(1, 2, 3, 3, 3)) : 3;
         // pieces of moves are an eighth of the room for requests

@@ -1,6 +1,9 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.core.NodeConfig;
+import dev.quorate.kvsim.cluster.ClusterRest;
+import dev.quorate.kvsim.cluster.MoveOperator;
+import dev.quorate.kvsim.transactions.SimTransactions;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;

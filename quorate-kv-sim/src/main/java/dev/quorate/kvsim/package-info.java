@@ -1,5 +1,5 @@
-/// The key-value store in the simulator: the production state machine, Redis connections, routing,
-/// backup, restore and recovery, compared with a model of Redis. Start at [StoreScenario].
+/// The store, entities and clients in the simulator. This package has the entry points: the test
+/// kit [EntitySimulation] and the scenarios. Their parts are below it, by subject.
 @NullMarked
 package dev.quorate.kvsim;
 

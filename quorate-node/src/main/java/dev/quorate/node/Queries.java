@@ -6,7 +6,7 @@ import dev.quorate.gather.CallEndpoint;
 import dev.quorate.gather.QueryReply;
 import dev.quorate.gather.QueryRequest;
 import dev.quorate.node.call.BodyScope;
-import dev.quorate.node.call.OpenSnapshot;
+import dev.quorate.node.call.view.OpenSnapshot;
 import dev.quorate.node.query.BuiltInQueries;
 import dev.quorate.node.query.QueryHost;
 import dev.quorate.node.query.QueryOptions;

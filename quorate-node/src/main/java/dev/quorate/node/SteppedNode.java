@@ -12,7 +12,7 @@ import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.RemoteParts;
 import dev.quorate.node.call.ResultLimits;
 import dev.quorate.node.call.ServiceUpgrade;
-import dev.quorate.node.call.SteppedSequences;
+import dev.quorate.node.call.stepped.SteppedSequences;
 import dev.quorate.node.health.HealthMonitor;
 import dev.quorate.node.health.NodeSample;
 import dev.quorate.node.memory.BudgetGate;

@@ -1,8 +1,8 @@
 package dev.quorate.node;
 
 import dev.quorate.node.call.ClientNode;
-import dev.quorate.node.call.SnapshotQueue;
-import dev.quorate.node.call.TransactionCalls;
+import dev.quorate.node.call.body.TransactionCalls;
+import dev.quorate.node.call.view.SnapshotQueue;
 import dev.quorate.service.Codec;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.SlotSet;

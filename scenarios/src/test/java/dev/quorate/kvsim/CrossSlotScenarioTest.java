@@ -2,6 +2,9 @@ package dev.quorate.kvsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.kvsim.redis.CrossSlotMix;
+import dev.quorate.kvsim.redis.RedisCall;
+import dev.quorate.kvsim.redis.SerialHistory;
 import dev.quorate.sim.Report;
 import dev.quorate.transaction.LockSet;
 import dev.quorate.types.Bytes;

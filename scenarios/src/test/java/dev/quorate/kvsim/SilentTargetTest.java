@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.kvsim.entities.SimEntities;
 import dev.quorate.message.Write;
 import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.SimCluster;

@@ -2,6 +2,7 @@ package dev.quorate.kvsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.kvsim.transactions.TransactionFaults;
 import dev.quorate.sim.Report;
 import java.util.Map;
 import java.util.TreeMap;

@@ -41,7 +41,7 @@ public final class ClientCore {
 
     private ClientObserver.State state = ClientObserver.State.SUSPENDED;
     private @Nullable Runnable whenSettled;
-    private @Nullable HolderSession session;
+    private @Nullable ClientLockSession session;
     private long lastSequence;
     private boolean isClosed;
 
@@ -211,9 +211,9 @@ public final class ClientCore {
         return change;
     }
 
-    HolderSession session() {
+    ClientLockSession session() {
         if (session == null || session.hasEnded()) {
-            session = new HolderSession(this, settings.sessionMillis());
+            session = new ClientLockSession(this, settings.sessionMillis());
         }
         return session;
     }
@@ -238,7 +238,7 @@ public final class ClientCore {
     /// @param releases false to let the session expire, because a holder still works (rule C10)
     /// @param done runs after two seconds at most
     public void close(boolean releases, Runnable done) {
-        HolderSession last = session;
+        ClientLockSession last = session;
         // a request for a timed lock that ends in doubt begins its release
         giveUp(call -> call.isTimedRequest);
         if (last != null && last.isOpen() && releases) {

@@ -21,7 +21,7 @@ public final class SessionClaim {
     private final Spec spec;
     private final Listener listener;
     private final long waitUntilNanos;
-    private HolderSession session;
+    private ClientLockSession session;
     private ClientTimers.Timer deadline = ClientTimers.Timer.NONE;
     private ClientTimers.Timer pause = ClientTimers.Timer.NONE;
     private @Nullable RetriedCall call;

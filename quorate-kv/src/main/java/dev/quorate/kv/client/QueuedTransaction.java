@@ -78,7 +78,7 @@ public final class QueuedTransaction implements TransactionQueue {
     }
 
     /// `MULTI`.
-    public Plan begin(StoreSession session) throws RefusedException {
+    public Plan begin(StoreConnectionContext session) throws RefusedException {
         if (isOpen) {
             throw RefusedException.because("ERR MULTI calls can not be nested");
         }
@@ -122,7 +122,7 @@ public final class QueuedTransaction implements TransactionQueue {
 
     /// Adds a command. A message is sent by the group of the keys, whatever its channel.
     public Plan add(
-            StoreSession session,
+            StoreConnectionContext session,
             CommandSpec spec,
             List<Bytes> request,
             Plan command,
@@ -226,7 +226,8 @@ public final class QueuedTransaction implements TransactionQueue {
     }
 
     /// `EXEC`.
-    public Plan execute(StoreSession session, Users users, AccessRules rules, ShardRoute route)
+    public Plan execute(
+            StoreConnectionContext session, Users users, AccessRules rules, ShardRoute route)
             throws RefusedException {
         if (!isOpen) {
             throw RefusedException.because("ERR EXEC without MULTI");
@@ -270,7 +271,7 @@ public final class QueuedTransaction implements TransactionQueue {
     /// Checks the user's rights again. As in Redis, a command that is no longer allowed gets an
     /// error, and the others are executed.
     private static Plan planAllowed(
-            StoreSession session,
+            StoreConnectionContext session,
             Users users,
             AccessRules rules,
             ShardRoute route,
@@ -343,7 +344,7 @@ public final class QueuedTransaction implements TransactionQueue {
     }
 
     /// `DISCARD`.
-    public Plan discard(StoreSession session) throws RefusedException {
+    public Plan discard(StoreConnectionContext session) throws RefusedException {
         if (!isOpen) {
             throw RefusedException.because("ERR DISCARD without MULTI");
         }

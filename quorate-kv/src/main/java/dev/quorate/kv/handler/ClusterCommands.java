@@ -1,6 +1,6 @@
 package dev.quorate.kv.handler;
 
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.listener.request.RefusedException;
 import dev.quorate.listener.resp.Reply;
@@ -48,7 +48,7 @@ final class ClusterCommands {
                                     "ERR the cluster arranges itself: CLUSTER "
                                             + request.get(1).toUtf8()
                                             + " is refused");
-                    default -> throw ClientSession.unknownSubcommand("CLUSTER", request.get(1));
+                    default -> throw ConnectionContext.unknownSubcommand("CLUSTER", request.get(1));
                 };
         if (request.size() != arity) {
             throw RefusedException.arity("cluster|" + subcommand);

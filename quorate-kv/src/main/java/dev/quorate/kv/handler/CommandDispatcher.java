@@ -1,7 +1,7 @@
 package dev.quorate.kv.handler;
 
 import dev.quorate.kv.client.StoreClients;
-import dev.quorate.kv.client.StoreSession;
+import dev.quorate.kv.client.StoreConnectionContext;
 import dev.quorate.kv.command.Database;
 import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.handler.CommandPlanner.Call;
@@ -10,7 +10,7 @@ import dev.quorate.kv.pubsub.Topic;
 import dev.quorate.kv.request.DatabaseNames;
 import dev.quorate.kv.route.KeyspaceScope;
 import dev.quorate.kv.route.ShardRoute;
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.handler.RequestDispatcher;
@@ -176,8 +176,8 @@ public final class CommandDispatcher extends RequestDispatcher {
     }
 
     @Override
-    public StoreSession newSession(String remote, String local) {
-        return new StoreSession(clients, role(), remote, local, System.nanoTime());
+    public StoreConnectionContext newSession(String remote, String local) {
+        return new StoreConnectionContext(clients, role(), remote, local, System.nanoTime());
     }
 
     @Override
@@ -191,7 +191,10 @@ public final class CommandDispatcher extends RequestDispatcher {
     }
 
     /// Plans a request that the user may execute, within the client's database and transaction.
-    Plan plan(CommandDefinition<CommandPlanner> command, StoreSession session, List<Bytes> request)
+    Plan plan(
+            CommandDefinition<CommandPlanner> command,
+            StoreConnectionContext session,
+            List<Bytes> request)
             throws RefusedException {
         CommandSpec spec = command.spec();
         Database database = session.database();
@@ -213,7 +216,7 @@ public final class CommandDispatcher extends RequestDispatcher {
     }
 
     /// The rules of a client's user.
-    AccessRules rulesOf(StoreSession session) {
+    AccessRules rulesOf(StoreConnectionContext session) {
         AccessRules rules = clients.users().find(session.user());
         return rules == null ? AccessRules.NOTHING : rules;
     }
@@ -267,7 +270,7 @@ public final class CommandDispatcher extends RequestDispatcher {
 
     /// In a transaction, `INFO` has the sizes that the last one outside has found.
     @Override
-    protected Plan info(ClientSession session, List<String> sections) {
+    protected Plan info(ConnectionContext session, List<String> sections) {
         if (!ServerInfo.wantsKeyspace(sections) || session.transaction().isOpen()) {
             return new Plan.Answer(info(sections, statistics.last()));
         }

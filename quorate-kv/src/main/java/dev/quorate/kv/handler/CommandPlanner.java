@@ -1,7 +1,7 @@
 package dev.quorate.kv.handler;
 
 import dev.quorate.kv.client.QueuedTransaction;
-import dev.quorate.kv.client.StoreSession;
+import dev.quorate.kv.client.StoreConnectionContext;
 import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.listener.request.RefusedException;
@@ -17,7 +17,10 @@ interface CommandPlanner {
 
     /// A request of a client.
     record Call(
-            CommandDispatcher server, StoreSession session, CommandSpec spec, List<Bytes> request) {
+            CommandDispatcher server,
+            StoreConnectionContext session,
+            CommandSpec spec,
+            List<Bytes> request) {
         QueuedTransaction transaction() {
             return session.transaction();
         }

@@ -3,7 +3,7 @@ package dev.quorate.kv.handler;
 import dev.quorate.kv.client.StoreClients;
 import dev.quorate.kv.command.Database;
 import dev.quorate.kv.pubsub.KeyspaceEvents;
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.request.CommandSpec;
@@ -151,7 +151,7 @@ final class ConfigCommands {
                             "ERR the configuration is a file: CONFIG "
                                     + request.get(1).toUtf8()
                                     + " is refused");
-            default -> throw ClientSession.unknownSubcommand("CONFIG", request.get(1));
+            default -> throw ConnectionContext.unknownSubcommand("CONFIG", request.get(1));
         }
         List<Glob> patterns = new ArrayList<>();
         for (Bytes pattern : request.subList(2, request.size())) {

@@ -5,7 +5,7 @@ import static dev.quorate.listener.request.CommandFlag.NOSCRIPT;
 import static dev.quorate.listener.request.CommandFlag.STALE;
 
 import dev.quorate.kv.client.StoreClients;
-import dev.quorate.kv.client.StoreSession;
+import dev.quorate.kv.client.StoreConnectionContext;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.handler.CommandPlanner.Call;
@@ -16,7 +16,7 @@ import dev.quorate.kv.pubsub.Topic;
 import dev.quorate.kv.route.ShardPlan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.request.ChannelUse;
 import dev.quorate.listener.request.CommandDefinition;
@@ -118,7 +118,7 @@ final class PubSubCommands {
     /// Changes of subscriptions are confirmed by messages, not by a reply.
     private Plan subscribe(Call call, Topic topic) throws RefusedException {
         List<Bytes> names = names(call);
-        StoreSession session = call.session();
+        StoreConnectionContext session = call.session();
         Subscriber subscriber = session.subscriber();
         Reply moved =
                 topic == Topic.SHARD_CHANNEL ? route.redirection(DataRequests.slotOf(names)) : null;
@@ -164,7 +164,7 @@ final class PubSubCommands {
                     asking(
                             new SubscriberNodes.Subscriptions(Topic.PATTERN, List.of(), ALL),
                             found -> new Reply.Int(found.size()));
-            default -> throw ClientSession.unknownSubcommand("PUBSUB", request.get(1));
+            default -> throw ConnectionContext.unknownSubcommand("PUBSUB", request.get(1));
         };
     }
 

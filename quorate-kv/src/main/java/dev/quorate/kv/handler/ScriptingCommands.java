@@ -14,7 +14,7 @@ import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.script.LuaInterpreter;
 import dev.quorate.kv.state.DataRequests;
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.request.AclCategory;
 import dev.quorate.listener.request.CommandDefinition;
@@ -238,7 +238,7 @@ final class ScriptingCommands {
             }
             case "kill" ->
                     throw RefusedException.because("NOTBUSY No scripts in execution right now.");
-            default -> throw ClientSession.unknownSubcommand("SCRIPT", request.get(1));
+            default -> throw ConnectionContext.unknownSubcommand("SCRIPT", request.get(1));
         };
     }
 

@@ -7,7 +7,7 @@ import static dev.quorate.listener.request.CommandFlag.STALE;
 
 import dev.quorate.kv.pubsub.PubSub;
 import dev.quorate.kv.route.SentinelView;
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.request.AclCategory;
 import dev.quorate.listener.request.CommandDefinition;
@@ -115,7 +115,7 @@ final class SentinelCommands {
             case "master" -> ifNamed(request, master(view));
             case "sentinels" -> ifNamed(request, new Reply.Sequence(sentinels(view)));
             case "replicas", "slaves" -> ifNamed(request, Reply.list());
-            default -> throw ClientSession.unknownSubcommand("SENTINEL", request.get(1));
+            default -> throw ConnectionContext.unknownSubcommand("SENTINEL", request.get(1));
         };
     }
 

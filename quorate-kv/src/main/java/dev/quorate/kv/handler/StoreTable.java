@@ -1,6 +1,6 @@
 package dev.quorate.kv.handler;
 
-import dev.quorate.kv.client.StoreSession;
+import dev.quorate.kv.client.StoreConnectionContext;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.listener.handler.CommandTable;
 import dev.quorate.listener.handler.ConnectionCommands;
@@ -46,6 +46,6 @@ public final class StoreTable {
                 command.spec(),
                 (server, session, request) ->
                         ((CommandDispatcher) server)
-                                .plan(command, (StoreSession) session, request));
+                                .plan(command, (StoreConnectionContext) session, request));
     }
 }

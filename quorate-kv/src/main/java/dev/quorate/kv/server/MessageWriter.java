@@ -1,6 +1,6 @@
 package dev.quorate.kv.server;
 
-import dev.quorate.kv.client.StoreSession;
+import dev.quorate.kv.client.StoreConnectionContext;
 import dev.quorate.kv.pubsub.Subscriber;
 import dev.quorate.listener.client.ClientMemory;
 import dev.quorate.listener.resp.Reply;
@@ -27,13 +27,13 @@ final class MessageWriter {
 
     private static final int WRITE_BYTES = 64 * 1024;
 
-    private final StoreSession session;
+    private final StoreConnectionContext session;
     private final ClientMemory memory;
     private long unreadBytes;
     private long readBytes;
     private boolean isWatching;
 
-    MessageWriter(StoreSession session, ClientMemory memory) {
+    MessageWriter(StoreConnectionContext session, ClientMemory memory) {
         this.session = session;
         this.memory = memory;
     }

@@ -1,6 +1,6 @@
 package dev.quorate.kv.server;
 
-import dev.quorate.kv.client.StoreSession;
+import dev.quorate.kv.client.StoreConnectionContext;
 import dev.quorate.kv.handler.CommandDispatcher;
 import dev.quorate.kv.pubsub.Destination;
 import dev.quorate.kv.route.PartialAnswers;
@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 /// whether again. Owned by the connection's event loop.
 public final class ShardCommands implements CommandExecutor {
     private final CommandDispatcher dispatcher;
-    private final StoreSession session;
+    private final StoreConnectionContext session;
     private final MessageWriter messages;
     private final ShardRoute route;
     private final Executor loop;
@@ -49,13 +49,14 @@ public final class ShardCommands implements CommandExecutor {
         return new ClientInitializer(
                 dispatcher,
                 (session, loop, reservations) ->
-                        new ShardCommands(dispatcher, (StoreSession) session, loop, reservations));
+                        new ShardCommands(
+                                dispatcher, (StoreConnectionContext) session, loop, reservations));
     }
 
     /// @param loop runs a task on the event loop, and [#start] after it
     private ShardCommands(
             CommandDispatcher dispatcher,
-            StoreSession session,
+            StoreConnectionContext session,
             Executor loop,
             Function<ClientMemory, LargeReservation> reservations) {
         this.reservations = reservations;

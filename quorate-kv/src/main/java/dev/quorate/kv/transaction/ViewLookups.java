@@ -11,7 +11,7 @@ import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.Shards;
-import dev.quorate.node.call.SlotViews;
+import dev.quorate.node.call.view.SlotViews;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.GroupId;

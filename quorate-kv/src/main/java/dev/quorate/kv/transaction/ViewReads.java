@@ -6,7 +6,7 @@ import dev.quorate.kv.state.StepKeys;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.GivingUp;
-import dev.quorate.node.call.SlotViews;
+import dev.quorate.node.call.view.SlotViews;
 import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.types.ClusterFeature;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.client.StoreClients;
-import dev.quorate.kv.client.StoreSession;
+import dev.quorate.kv.client.StoreConnectionContext;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.RunningServer;
@@ -304,7 +304,8 @@ class ServerCommandsTest {
         CommandDispatcher dispatcher =
                 new CommandDispatcher(cluster, options, clients, options.listeners().getFirst());
         for (CommandSpec spec : StoreTable.ALL.all()) {
-            StoreSession session = new StoreSession(clients, ListenerRole.CLUSTER, "", "", 0);
+            StoreConnectionContext session =
+                    new StoreConnectionContext(clients, ListenerRole.CLUSTER, "", "", 0);
             List<Bytes> request = new ArrayList<>();
             request.add(Bytes.utf8(spec.name()));
             while (!spec.fits(request.size())) {

@@ -77,7 +77,7 @@ public final class AclLog {
     ///
     /// @param user the name that the client has, or wants to have
     public synchronized void add(
-            RefusedException.Denial denial, String user, ClientSession client) {
+            RefusedException.Denial denial, String user, ConnectionContext client) {
         String context =
                 client.transaction().isOpen() || client.command().equals("exec")
                         ? "multi"

@@ -28,8 +28,8 @@ public class ClientRegistry {
     private final @Nullable RemoteCalls remote;
     private final SettingBroadcast broadcast;
     private final AtomicLong lastId = new AtomicLong();
-    private final Map<ClientSession, Channel> connected =
-            new ConcurrentSkipListMap<>(Comparator.comparingLong(ClientSession::id));
+    private final Map<ConnectionContext, Channel> connected =
+            new ConcurrentSkipListMap<>(Comparator.comparingLong(ConnectionContext::id));
     private final int connectionsLimit;
     private volatile int connectionsMax;
     private volatile Duration idle;
@@ -131,7 +131,7 @@ public class ClientRegistry {
                             .thenAccept(isCurrent -> {
                                 if (!isCurrent && !users.isRecent()) {
                                     disconnectSubscribers();
-                                    connected.keySet().forEach(ClientSession::checkWaits);
+                                    connected.keySet().forEach(ConnectionContext::checkWaits);
                                     connected
                                             .keySet()
                                             .forEach(session ->
@@ -163,7 +163,7 @@ public class ClientRegistry {
 
     /// Disconnects a client whose user was deleted, or may not receive all of its messages now.
     /// Ends a waiting command that has lost a right.
-    public void checkRights(ClientSession session) {
+    public void checkRights(ConnectionContext session) {
         AccessRules rules = users.find(session.user());
         boolean mayStay =
                 rules == null
@@ -181,22 +181,22 @@ public class ClientRegistry {
     }
 
     /// Registers a client until its connection is closed.
-    public void add(ClientSession session, Channel channel) {
+    public void add(ConnectionContext session, Channel channel) {
         connected.put(session, channel);
         channel.closeFuture().addListener(_ -> connected.remove(session));
     }
 
     /// All clients, by id.
-    public List<ClientSession> sessions() {
+    public List<ConnectionContext> sessions() {
         return List.copyOf(connected.keySet());
     }
 
     /// Disconnects the clients that match, except `own`.
     ///
     /// @return number of clients that match, `own` included
-    public long kill(Predicate<ClientSession> matching, ClientSession own) {
+    public long kill(Predicate<ConnectionContext> matching, ConnectionContext own) {
         long killed = 0;
-        for (ClientSession client : sessions()) {
+        for (ConnectionContext client : sessions()) {
             if (matching.test(client)) {
                 killed++;
                 // at once, so that the next command does not find it

@@ -47,7 +47,7 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
     public PendingAnswer(
             Scheduler scheduler,
             ClientMemory memory,
-            ClientSession session,
+            ConnectionContext session,
             List<Bytes> request,
             long requestBytes,
             long heldBytes) {
@@ -162,7 +162,7 @@ public final class PendingAnswer implements Consumer<WriteTimes> {
     }
 
     /// The times of the answered command, for a trace.
-    public CommandTrace trace(ClientSession session, @Nullable GroupId group, boolean failed) {
+    public CommandTrace trace(ConnectionContext session, @Nullable GroupId group, boolean failed) {
         long ageNanos = ageNanos();
         return new CommandTrace(
                 command,

@@ -85,7 +85,7 @@ public final class SlowLog {
             PendingAnswer command,
             @Nullable CommandSpec spec,
             long nanos,
-            ClientSession session,
+            ConnectionContext session,
             @Nullable GroupId group) {
         List<Bytes> arguments = shorten(redact(spec, command.request()));
         Instant at = Instant.now().minusNanos(command.ageNanos());

@@ -158,7 +158,7 @@ public final class Users {
     /// Checks a password.
     ///
     /// @throws RefusedException if it is wrong, or there is no such user
-    void logIn(String name, Bytes password, ClientSession client) throws RefusedException {
+    void logIn(String name, Bytes password, ConnectionContext client) throws RefusedException {
         AccessRules rules = users.get(name);
         if (rules == null || !rules.accepts(password)) {
             log.add(new RefusedException.Denial(Reason.AUTH, "AUTH"), name, client);
@@ -170,7 +170,7 @@ public final class Users {
     /// Checks that a client may execute a command, and adds that to the [Permit] of its request.
     ///
     /// @throws RefusedException if not
-    public void check(ClientSession client, CommandSpec spec, List<Bytes> request)
+    public void check(ConnectionContext client, CommandSpec spec, List<Bytes> request)
             throws RefusedException {
         Permit earlier = client.permit();
         long seen = earlier == null ? revision() : earlier.revision();

@@ -1,7 +1,7 @@
 package dev.quorate.listener.handler;
 
 import dev.quorate.listener.client.ClientRegistry;
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.client.Users;
 import dev.quorate.listener.request.AccessRules;
@@ -59,7 +59,7 @@ final class AclCommands {
         this.table = table;
     }
 
-    Plan plan(ClientSession session, List<Bytes> request) throws RefusedException {
+    Plan plan(ConnectionContext session, List<Bytes> request) throws RefusedException {
         String subcommand = CommandSpec.lower(request.get(1));
         List<Bytes> rest = List.copyOf(request.subList(2, request.size()));
         int least =
@@ -190,7 +190,7 @@ final class AclCommands {
     }
 
     private Reply answer(
-            String subcommand, ClientSession session, List<Bytes> request, List<Bytes> rest)
+            String subcommand, ConnectionContext session, List<Bytes> request, List<Bytes> rest)
             throws RefusedException {
         return switch (subcommand) {
             case "whoami" -> Reply.text(session.user());
@@ -209,7 +209,7 @@ final class AclCommands {
             case "load", "save" ->
                     throw RefusedException.because(
                             "ERR users are part of the replicated state, so there is no ACL file");
-            default -> throw ClientSession.unknownSubcommand("ACL", request.get(1));
+            default -> throw ConnectionContext.unknownSubcommand("ACL", request.get(1));
         };
     }
 

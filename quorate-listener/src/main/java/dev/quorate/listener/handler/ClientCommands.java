@@ -1,7 +1,7 @@
 package dev.quorate.listener.handler;
 
 import dev.quorate.listener.client.ClientRegistry;
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.listener.request.RefusedException;
@@ -20,7 +20,7 @@ final class ClientCommands {
         this.clients = clients;
     }
 
-    Plan plan(ClientSession session, List<Bytes> request) throws RefusedException {
+    Plan plan(ConnectionContext session, List<Bytes> request) throws RefusedException {
         long now = System.nanoTime();
         return switch (CommandSpec.lower(request.get(1))) {
             case "list" -> new Plan.Answer(list(request.subList(2, request.size()), now));
@@ -67,7 +67,7 @@ final class ClientCommands {
 
     /// `CLIENT LIST [TYPE type] [ID id …]`.
     private Reply list(List<Bytes> options, long now) throws RefusedException {
-        Predicate<ClientSession> wanted = _ -> true;
+        Predicate<ConnectionContext> wanted = _ -> true;
         if (options.size() == 2 && CommandSpec.lower(options.getFirst()).equals("type")) {
             wanted = ofType(options.get(1));
         } else if (options.size() > 1 && CommandSpec.lower(options.getFirst()).equals("id")) {
@@ -83,7 +83,7 @@ final class ClientCommands {
                         .collect(Collectors.joining()));
     }
 
-    private static Predicate<ClientSession> ofType(Bytes type) throws RefusedException {
+    private static Predicate<ConnectionContext> ofType(Bytes type) throws RefusedException {
         return switch (CommandSpec.lower(type)) {
             case "normal" -> client -> client.subscriptions() == 0;
             case "pubsub" -> client -> client.subscriptions() > 0;
@@ -95,7 +95,7 @@ final class ClientCommands {
     }
 
     /// `CLIENT KILL address`, or with filters, all of which must match.
-    private Plan kill(ClientSession session, List<Bytes> options, long now)
+    private Plan kill(ConnectionContext session, List<Bytes> options, long now)
             throws RefusedException {
         if (options.isEmpty()) {
             throw RefusedException.arity("client|kill");
@@ -110,7 +110,7 @@ final class ClientCommands {
         if (options.size() % 2 != 0) {
             throw RefusedException.syntax();
         }
-        Predicate<ClientSession> matching = _ -> true;
+        Predicate<ConnectionContext> matching = _ -> true;
         boolean skipsOwn = true;
         for (int i = 0; i < options.size(); i += 2) {
             String value = options.get(i + 1).toUtf8();
@@ -134,11 +134,11 @@ final class ClientCommands {
 
     /// The client that kills itself gets the answer first.
     private static Plan answer(
-            ClientSession session, Predicate<ClientSession> killed, Reply reply) {
+            ConnectionContext session, Predicate<ConnectionContext> killed, Reply reply) {
         return killed.test(session) ? new Plan.FinalAnswer(reply) : new Plan.Answer(reply);
     }
 
-    private static Predicate<ClientSession> filter(String option, Bytes value, long now)
+    private static Predicate<ConnectionContext> filter(String option, Bytes value, long now)
             throws RefusedException {
         String text = value.toUtf8();
         return switch (option) {

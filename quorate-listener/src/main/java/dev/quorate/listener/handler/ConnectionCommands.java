@@ -7,7 +7,7 @@ import static dev.quorate.listener.request.CommandFlag.NOSCRIPT;
 import static dev.quorate.listener.request.CommandFlag.NO_AUTH;
 import static dev.quorate.listener.request.CommandFlag.STALE;
 
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.remote.RemoteCommands;
 import dev.quorate.listener.request.AclCategory;
@@ -202,7 +202,8 @@ public final class ConnectionCommands {
         return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     }
 
-    private static Reply ping(ClientSession session, List<Bytes> request) throws RefusedException {
+    private static Reply ping(ConnectionContext session, List<Bytes> request)
+            throws RefusedException {
         if (session.isOnlySubscriber()) {
             return Reply.list(
                     Reply.text("pong"),

@@ -1,6 +1,6 @@
 package dev.quorate.listener.handler;
 
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.request.RefusedException;
 import dev.quorate.types.Bytes;
@@ -10,6 +10,6 @@ import java.util.List;
 @FunctionalInterface
 public interface ListenerCommand {
     /// Plans a request whose number of arguments is valid, and which the user may execute.
-    Plan plan(RequestDispatcher server, ClientSession session, List<Bytes> request)
+    Plan plan(RequestDispatcher server, ConnectionContext session, List<Bytes> request)
             throws RefusedException;
 }

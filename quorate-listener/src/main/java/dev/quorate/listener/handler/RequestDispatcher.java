@@ -2,8 +2,8 @@ package dev.quorate.listener.handler;
 
 import dev.quorate.listener.client.ClientMemory;
 import dev.quorate.listener.client.ClientRegistry;
-import dev.quorate.listener.client.ClientSession;
 import dev.quorate.listener.client.CommandTracer;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.client.LiveCounters;
 import dev.quorate.listener.client.PendingAnswer;
@@ -88,7 +88,7 @@ public class RequestDispatcher {
     }
 
     /// Plans the execution of a request. Refused requests get a plan with an error as the answer.
-    public Plan plan(ClientSession session, List<Bytes> request) {
+    public Plan plan(ConnectionContext session, List<Bytes> request) {
         if (isHttp(request.getFirst())) {
             // browsers can be made to send HTTP requests with Redis commands in the body to
             // loopback addresses
@@ -116,7 +116,7 @@ public class RequestDispatcher {
     }
 
     /// Refuses a request, and with it the transaction that it is part of.
-    public Plan refusal(ClientSession session, String error) {
+    public Plan refusal(ConnectionContext session, String error) {
         if (session.transaction().isOpen()) {
             session.transaction().abort();
         }
@@ -133,7 +133,7 @@ public class RequestDispatcher {
 
     /// Adds an answered command to the slow log and to the traces, if it belongs there. Commands
     /// that may wait for data do not.
-    public void answered(PendingAnswer command, ClientSession session, boolean failed) {
+    public void answered(PendingAnswer command, ConnectionContext session, boolean failed) {
         long nanos = command.tookNanos();
         boolean isSlow = clients.slowLog().isSlow(nanos);
         CommandTracer tracer = options.tracer();
@@ -169,8 +169,8 @@ public class RequestDispatcher {
     }
 
     /// The session of a new connection, with the addresses of its ends.
-    public ClientSession newSession(String remote, String local) {
-        return new ClientSession(
+    public ConnectionContext newSession(String remote, String local) {
+        return new ConnectionContext(
                 clients.nextId(), role, clients.users(), remote, local, System.nanoTime());
     }
 
@@ -213,7 +213,7 @@ public class RequestDispatcher {
     }
 
     /// Plans `INFO`.
-    protected Plan info(ClientSession session, List<String> sections) {
+    protected Plan info(ConnectionContext session, List<String> sections) {
         return new Plan.Answer(renderInfo(sections, ServerInfo.StoreFacts.NONE));
     }
 

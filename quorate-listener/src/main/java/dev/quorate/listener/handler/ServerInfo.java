@@ -1,7 +1,7 @@
 package dev.quorate.listener.handler;
 
 import dev.quorate.listener.client.ClientRegistry;
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.KvCounters;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.request.CommandSpec;
@@ -106,7 +106,7 @@ public final class ServerInfo {
                 facts.put("connected_clients", counters.connections());
                 facts.put(
                         "blocked_clients",
-                        clients.sessions().stream().filter(ClientSession::isBlocked).count());
+                        clients.sessions().stream().filter(ConnectionContext::isBlocked).count());
                 facts.put("maxclients", clients.connectionsMax());
             }
             case "memory" -> memory(facts, counters);
@@ -128,7 +128,7 @@ public final class ServerInfo {
 
     private void server(Map<String, Object> facts) {
         long upSeconds = (System.nanoTime() - openedNanos) / 1_000_000_000;
-        facts.put("redis_version", ClientSession.redisVersion());
+        facts.put("redis_version", ConnectionContext.redisVersion());
         facts.put("server_name", "quorate");
         facts.put("redis_mode", clustered ? "cluster" : "standalone");
         facts.put("os", System.getProperty("os.name") + " " + System.getProperty("os.arch"));

@@ -1,6 +1,6 @@
 package dev.quorate.listener.handler;
 
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.SlowLog;
 import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.listener.request.RefusedException;
@@ -40,7 +40,7 @@ final class SlowLogCommands {
                 switch (subcommand) {
                     case "get" -> request.size() <= 3;
                     case "len", "reset", "help" -> request.size() == 2;
-                    default -> throw ClientSession.unknownSubcommand("SLOWLOG", request.get(1));
+                    default -> throw ConnectionContext.unknownSubcommand("SLOWLOG", request.get(1));
                 };
         if (!fits) {
             throw RefusedException.arity("slowlog|" + subcommand);

@@ -1,6 +1,6 @@
 package dev.quorate.listener.handler;
 
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.request.AclCategory;
 import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.listener.request.KeySpec;
@@ -34,7 +34,7 @@ final class TableCommands {
                     new Reply.Sequence(chosen(rest).stream().map(TableCommands::info).toList());
             case "docs" -> docs(rest);
             case "getkeys" -> keys(rest);
-            default -> throw ClientSession.unknownSubcommand("COMMAND", request.get(1));
+            default -> throw ConnectionContext.unknownSubcommand("COMMAND", request.get(1));
         };
     }
 

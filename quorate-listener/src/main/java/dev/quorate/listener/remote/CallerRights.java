@@ -1,7 +1,7 @@
 package dev.quorate.listener.remote;
 
 import dev.quorate.changes.FeedChange;
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.Users;
 import dev.quorate.listener.request.AccessRules;
 import dev.quorate.listener.request.CommandSpec;
@@ -21,13 +21,13 @@ public final class CallerRights implements RemoteCaller {
     private static final List<Bytes> CLAIM = List.of(Bytes.utf8("q.claim"));
 
     private final Users users;
-    private final ClientSession session;
+    private final ConnectionContext session;
     private final String user;
     private final CommandSpec spec;
     private final List<Bytes> request;
     private final Set<String> granted = new ConcurrentSkipListSet<>();
 
-    CallerRights(Users users, ClientSession session, CommandSpec spec, List<Bytes> request) {
+    CallerRights(Users users, ConnectionContext session, CommandSpec spec, List<Bytes> request) {
         this.users = users;
         this.session = session;
         this.user = session.user();

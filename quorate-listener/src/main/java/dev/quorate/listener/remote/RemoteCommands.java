@@ -1,6 +1,6 @@
 package dev.quorate.listener.remote;
 
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.client.Users;
 import dev.quorate.listener.request.CommandBuilder;
@@ -120,7 +120,7 @@ public final class RemoteCommands {
 
     /// Plans a request whose user may execute it. Nothing is sent yet.
     public Plan plan(
-            CommandDefinition<Parser> command, ClientSession session, List<Bytes> request) {
+            CommandDefinition<Parser> command, ConnectionContext session, List<Bytes> request) {
         CallerRights caller = new CallerRights(users, session, command.spec(), request);
         try {
             return command.handler().plan(this, caller, new RemoteArguments(request));

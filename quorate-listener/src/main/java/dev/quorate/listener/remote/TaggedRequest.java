@@ -1,6 +1,6 @@
 package dev.quorate.listener.remote;
 
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.listener.resp.Decimal;
 import dev.quorate.listener.resp.Protocol;
@@ -19,7 +19,7 @@ public record TaggedRequest(long tag, List<Bytes> command) {
     private static final Reply PUSH_KIND = Reply.text("q.reply");
 
     /// Null for any other request, and for one that cannot be answered by a push.
-    public static @Nullable TaggedRequest of(ClientSession session, List<Bytes> request) {
+    public static @Nullable TaggedRequest of(ConnectionContext session, List<Bytes> request) {
         if (request.size() < 2
                 || !isRemote(request)
                 || !CommandSpec.lower(request.getFirst()).equals(NAME)

@@ -1,7 +1,7 @@
 package dev.quorate.listener.server;
 
 import dev.quorate.listener.client.ClientRegistry;
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.client.LiveCounters;
 import dev.quorate.listener.client.TlsFiles;
@@ -78,7 +78,7 @@ public final class ClientInitializer {
             channel.pipeline()
                     .addLast(new IdleStateHandler(0, 0, idle.toMillis(), TimeUnit.MILLISECONDS));
         }
-        ClientSession session = dispatcher.newSession(text(remote), text(local));
+        ConnectionContext session = dispatcher.newSession(text(remote), text(local));
         if (isUnprotected(remote.getAddress(), session.user(), tls) && !hasWarned.getAndSet(true)) {
             LOG.warn(
                     "The Redis client {} of another host is connected without a password or"

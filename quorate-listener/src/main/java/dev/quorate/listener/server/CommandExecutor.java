@@ -1,7 +1,7 @@
 package dev.quorate.listener.server;
 
 import dev.quorate.listener.client.ClientMemory;
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.LargeReservation;
 import dev.quorate.listener.client.PendingAnswer;
 import dev.quorate.listener.client.Plan;
@@ -28,7 +28,7 @@ public interface CommandExecutor {
         /// @param loop runs a task on the event loop, and lets the connection advance after it
         /// @param reservations creates a reservation that belongs to the event loop
         CommandExecutor open(
-                ClientSession session,
+                ConnectionContext session,
                 Executor loop,
                 Function<ClientMemory, LargeReservation> reservations);
     }

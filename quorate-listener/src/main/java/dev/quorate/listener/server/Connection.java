@@ -2,7 +2,7 @@ package dev.quorate.listener.server;
 
 import dev.quorate.listener.client.ClientMemory;
 import dev.quorate.listener.client.ClientRegistry;
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.LargeReservation;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.client.LiveCounters;
@@ -75,7 +75,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final RequestDispatcher dispatcher;
     private final Scheduler scheduler;
     private final LiveCounters liveCounters;
-    private final ClientSession session;
+    private final ConnectionContext session;
     private final ClientMemory memory;
     private final ArrayDeque<PendingAnswer> pending = new ArrayDeque<>();
     private final CommandExecutor commands;
@@ -120,7 +120,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     Connection(
             RequestDispatcher dispatcher,
             CommandExecutor.Factory executors,
-            ClientSession session) {
+            ConnectionContext session) {
         this.dispatcher = dispatcher;
         this.scheduler = dispatcher.scheduler();
         this.liveCounters = dispatcher.liveCounters();

@@ -1,6 +1,6 @@
 package dev.quorate.listener.server;
 
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.client.Users;
 import dev.quorate.listener.handler.RequestDispatcher;
@@ -26,7 +26,7 @@ final class LoginGate {
             List.of("auth", "hello", "sentinel", "cluster", "info");
 
     private final Users users;
-    private final ClientSession session;
+    private final ConnectionContext session;
     private final RequestDispatcher dispatcher;
     private final Executor loop;
     private final Runnable wake;
@@ -44,7 +44,8 @@ final class LoginGate {
     }
 
     /// @param wake runs on the event loop after a wait
-    LoginGate(RequestDispatcher dispatcher, ClientSession session, Executor loop, Runnable wake) {
+    LoginGate(
+            RequestDispatcher dispatcher, ConnectionContext session, Executor loop, Runnable wake) {
         this.dispatcher = dispatcher;
         this.users = dispatcher.clients().users();
         this.session = session;

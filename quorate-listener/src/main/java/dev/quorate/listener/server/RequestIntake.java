@@ -1,7 +1,7 @@
 package dev.quorate.listener.server;
 
 import dev.quorate.listener.client.ClientMemory;
-import dev.quorate.listener.client.ClientSession;
+import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.LargeReservation;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.client.Plan;
@@ -42,7 +42,7 @@ final class RequestIntake {
     private static final int PIPELINE_SPARE_PART = 8;
 
     private final RequestDispatcher dispatcher;
-    private final ClientSession session;
+    private final ConnectionContext session;
     private final ClientMemory memory;
     private final TransactionMemory.Account transactionMemory;
     private final Executor loop;
@@ -93,7 +93,7 @@ final class RequestIntake {
     /// @param isIdle whether all earlier requests are answered
     RequestIntake(
             RequestDispatcher dispatcher,
-            ClientSession session,
+            ConnectionContext session,
             Executor loop,
             Runnable wake,
             BooleanSupplier isIdle) {

@@ -19,7 +19,7 @@ public final class BodyScope {
     private volatile boolean hasEnded;
     private @Nullable RuntimeException abort;
 
-    BodyScope(ClientNode.Versions versions) {
+    public BodyScope(ClientNode.Versions versions) {
         this.versions = versions;
     }
 
@@ -33,7 +33,7 @@ public final class BodyScope {
         }
     }
 
-    static RejectedException rejection(Outcome.Code code, String message) {
+    public static RejectedException rejection(Outcome.Code code, String message) {
         return new RejectedException(
                 new Outcome.Rejected(
                         code,
@@ -42,12 +42,12 @@ public final class BodyScope {
                         message));
     }
 
-    static RejectedException refusal(CommandRefused refused) {
+    public static RejectedException refusal(CommandRefused refused) {
         return rejection(Outcome.Code.REFUSED, String.valueOf(refused.getMessage()));
     }
 
     /// The value in an encoded [ServiceAnswer]; throws a refusal.
-    static Bytes valueOf(Bytes answer) {
+    public static Bytes valueOf(Bytes answer) {
         return switch (ServiceAnswer.decode(answer)) {
             case ServiceAnswer.Value(Bytes encoded) -> encoded;
             case ServiceAnswer.Refused(String message) ->
@@ -55,7 +55,7 @@ public final class BodyScope {
         };
     }
 
-    <R extends @Nullable Object> R run(Supplier<R> body) {
+    public <R extends @Nullable Object> R run(Supplier<R> body) {
         R result;
         try {
             result = ScopedValue.where(CURRENT, this).call(body::get);
@@ -73,7 +73,7 @@ public final class BodyScope {
     }
 
     /// Makes the run end with this exception, even if the body catches it.
-    RuntimeException abort(RuntimeException cause) {
+    public RuntimeException abort(RuntimeException cause) {
         abort = cause;
         return cause;
     }
@@ -84,7 +84,7 @@ public final class BodyScope {
         }
     }
 
-    void requireInside() {
+    public void requireInside() {
         if (hasEnded) {
             throw new IllegalStateException(
                     "the body has returned: a transaction or snapshot cannot be used after it");
@@ -96,11 +96,11 @@ public final class BodyScope {
         throwIfAborted();
     }
 
-    void requireActive(Service<?, ?, ?> service, int version, boolean isWrite) {
+    public void requireActive(Service<?, ?, ?> service, int version, boolean isWrite) {
         requireActive(service.name(), version, isWrite);
     }
 
-    void requireActive(String name, int version, boolean isWrite) {
+    public void requireActive(String name, int version, boolean isWrite) {
         if (!versions.isActive(name, version, isWrite)) {
             throw abort(new InactiveVersion(name, version, isWrite));
         }

@@ -90,7 +90,7 @@ public record ClientNode(
     }
 
     /// Throws a failure of another thread; only a checked one needs a wrapper.
-    static RuntimeException rethrow(Throwable failure) {
+    public static RuntimeException rethrow(Throwable failure) {
         switch (failure) {
             case RuntimeException cause -> throw cause;
             case Error cause -> throw cause;
@@ -98,7 +98,7 @@ public record ClientNode(
         }
     }
 
-    Duration until(long endNanos) {
+    public Duration until(long endNanos) {
         return Duration.ofNanos(Math.max(1, endNanos - scheduler.nanos()));
     }
 

@@ -2,7 +2,7 @@ package dev.quorate.node.call;
 
 /// Ends a run that needs a version of a service which is not active yet. The call waits for it
 /// without locks, and runs the body again.
-final class InactiveVersion extends RuntimeException {
+public final class InactiveVersion extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String service;
@@ -20,7 +20,7 @@ final class InactiveVersion extends RuntimeException {
         this.isWrite = isWrite;
     }
 
-    void await(ClientNode node, long endNanos) {
+    public void await(ClientNode node, long endNanos) {
         node.versions().awaitActive(service, version, isWrite, node.until(endNanos));
     }
 }

@@ -1,8 +1,5 @@
-/// The calls of [dev.quorate.node.TransactionClient]: turns an application's bodies into jobs of
-/// the transaction runner.
-///
-/// A snapshot takes read locks on all groups, and keeps them only until each has opened a view, if
-/// its machine has views.
+/// What the calls of an application have in common: the node as they see it, the encoding of a call
+/// to an entity or a service, and the versions of the program that serves them.
 @NullMarked
 package dev.quorate.node.call;
 

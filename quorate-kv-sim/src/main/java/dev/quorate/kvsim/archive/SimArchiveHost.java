@@ -1,0 +1,219 @@
+package dev.quorate.kvsim.archive;
+
+import dev.quorate.kvsim.cluster.SimArchive;
+import dev.quorate.kvsim.cluster.StoreProcess;
+import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.node.ClusterView;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.WholeState;
+import dev.quorate.node.archive.ArchiveDrain;
+import dev.quorate.node.archive.ArchiveDriver;
+import dev.quorate.node.archive.ArchiveHost;
+import dev.quorate.node.archive.ArchivePlan;
+import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.archive.BackupCompletion;
+import dev.quorate.node.archive.BackupDrafts;
+import dev.quorate.node.archive.BackupDriver;
+import dev.quorate.node.archive.BackupFiles;
+import dev.quorate.node.archive.LocationClaim;
+import dev.quorate.node.archive.ObjectDrafts;
+import dev.quorate.node.archive.StoredBackup;
+import dev.quorate.node.backup.ArchiveClient;
+import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.backup.ClusterExport;
+import dev.quorate.node.backup.ReplicaQueries;
+import dev.quorate.node.changes.ArchiveFeed;
+import dev.quorate.node.objects.RequestRetries;
+import dev.quorate.node.objects.TargetAddress;
+import dev.quorate.types.VShardId;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One process in `ArchiveScenario`: it runs the production drivers of the archive and of backups,
+/// and writes backups with the production files and retention.
+final class SimArchiveHost implements ArchiveHost {
+    private static final long LOOK_NANOS = 30_000_000;
+    private static final int PIECE_BYTES = 1_000;
+
+    private final ArchiveRun run;
+    private final StoreProcess process;
+    private @Nullable ArchiveDriver archive;
+    private String archiveId = "";
+    private boolean isIdle = true;
+
+    /// The feed of this node.
+    final ArchiveFeed feed;
+
+    SimArchiveHost(ArchiveRun run, StoreProcess process) {
+        this.run = run;
+        this.process = process;
+        feed =
+                new ArchiveFeed(
+                        process.node::metadata,
+                        this::open,
+                        new ReplicaQueries(process.node::group, process, process.id),
+                        run.timing,
+                        PIECE_BYTES);
+        process.after(
+                LOOK_NANOS,
+                () -> {
+                    new BackupDriver(this, run.timing).start();
+                    followSetting();
+                });
+    }
+
+    private void followSetting() {
+        ArchivePlan plan = ArchivePlan.in(process.node.metadata().settings());
+        if (plan != null && !plan.id().equals(archiveId)) {
+            Optional.ofNullable(archive).ifPresent(ArchiveDriver::close);
+            archiveId = plan.id();
+            archive = new ArchiveDriver(this, plan, run.timing, run.bounds, /* isStarter= */ false);
+            archive.start(Duration.ZERO);
+        }
+        process.after(LOOK_NANOS, this::followSetting);
+    }
+
+    @Override
+    public ClusterView view() {
+        return process.node.view();
+    }
+
+    /// Nodes may disagree about it.
+    @Override
+    public int rank() {
+        return run.hasEqualRanks ? 0 : run.bank.nodes().indexOf(process.id);
+    }
+
+    @Override
+    public Scheduler scheduler() {
+        return process;
+    }
+
+    @Override
+    public WholeState state() {
+        return process.node.wholeState();
+    }
+
+    @Override
+    public ArchiveClient groups() {
+        return new ArchiveClient(state(), process.node::group, process);
+    }
+
+    @Override
+    public void publish(String setting, String value) {
+        run.bank.cluster.propose(process.id, new MetadataEntry.SetClusterSetting(setting, value));
+    }
+
+    @Override
+    public BackupCatalog open(TargetAddress target) {
+        return new BackupCatalog(run.bucket.of(process), run.keys);
+    }
+
+    @Override
+    public BackupDrafts drafts(BackupCatalog catalog) {
+        return new ObjectDrafts(catalog, process, run.timing);
+    }
+
+    @Override
+    public boolean isIdle() {
+        return isIdle;
+    }
+
+    @Override
+    public void backUp(TargetAddress target) {
+        start(target, /* isOfClone= */ false);
+    }
+
+    /// Writes what a copy of the cluster without keys would: a backup whose mark no segment gets.
+    void backUpClone() {
+        start(ArchiveRun.TARGET, /* isOfClone= */ true);
+    }
+
+    /// Drains the archive in the background.
+    void drain(Consumer<ArchiveDrain.Result> then) {
+        ArchivePlan plan = new ArchivePlan(ArchiveRun.TARGET, archiveId);
+        process.spawn(() -> {
+            ArchiveDrain.Result result =
+                    new ArchiveDrain(this, plan, run.timing).await(ArchiveRun.BOUND);
+            run.bank.cluster.after(0, () -> then.accept(result));
+        });
+    }
+
+    private void start(TargetAddress target, boolean isOfClone) {
+        if (!isIdle || run.isBackupRefused) {
+            return;
+        }
+        isIdle = false;
+        process.spawn(() -> {
+            try {
+                write(target, isOfClone);
+            } catch (IOException | BackupFailed | WholeState.Failed failed) {
+                run.bank.cluster.event(
+                        "a backup on " + process.id + " failed: " + failed.getMessage());
+            } finally {
+                isIdle = true;
+            }
+        });
+    }
+
+    private void write(TargetAddress target, boolean isOfClone) throws IOException {
+        BackupCatalog catalog =
+                open(target).through(new RequestRetries(process, run.timing.retryLimit())::around);
+        BackupDrafts drafts = drafts(catalog);
+        new LocationClaim(catalog, run.bank.cluster.id()).take(drafts, process, run.timing);
+        drafts.deleteAbandoned();
+        StoredBackup backup;
+        try (BackupDrafts.Draft draft = drafts.begin()) {
+            int version = process.node.version();
+            BackupFiles files = new BackupFiles(draft, run.keys, version);
+            String position = catalog.segments().position(archiveId);
+            try (ClusterExport.Cut cut = SimArchive.export(process).cut()) {
+                if (isOfClone) {
+                    markOtherCut(files);
+                } else if (!position.isEmpty()) {
+                    files.mark(cut, groups());
+                }
+                for (VShardId vshard : isOfClone ? List.<VShardId>of() : CommandMix.VSHARDS) {
+                    files.write(vshard, cut.pieces(vshard, 2_000));
+                }
+                backup = files.publish(cut, run.bank.cluster.id(), position, version);
+            }
+        }
+        if (isOfClone) {
+            run.bank.count("foreign backups");
+        } else {
+            run.published(backup, target);
+            BackupCompletion completion = new BackupCompletion(this, catalog, run.timing);
+            if (completion
+                    .keepLatest(backup, run.keep, completion.awaitArchive(backup), _ -> {})
+                    .contains("deleted: ")) {
+                run.bank.count("deleted backups");
+            }
+        }
+        publish(
+                ArchiveSettings.LAST_BACKUP,
+                Instant.EPOCH.plus(process.wallMicros(), ChronoUnit.MICROS).toString());
+    }
+
+    private void markOtherCut(BackupFiles files) {
+        try (ClusterExport.Cut other = SimArchive.export(process).cut()) {
+            files.mark(other, groups());
+        }
+    }
+
+    @Override
+    public String explain(Exception failure, TargetAddress target) {
+        if (!(failure instanceof IOException || failure instanceof BackupFailed)) {
+            throw run.bank.cluster.unsafe("a driver on " + process.id + " failed", failure);
+        }
+        return String.valueOf(failure.getMessage());
+    }
+}

@@ -1,0 +1,235 @@
+package dev.quorate.kvsim.cluster;
+
+import dev.quorate.api.StateMachine;
+import dev.quorate.core.MetadataSnapshot;
+import dev.quorate.core.StoredReplica;
+import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.metadata.IssuedNumbers;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RegistryChange;
+import dev.quorate.metadata.RegistryKey;
+import dev.quorate.metadata.VShardMove;
+import dev.quorate.node.recovery.RecoveryWriter;
+import dev.quorate.raft.Entry;
+import dev.quorate.recovery.GroupStep;
+import dev.quorate.recovery.RecoveryDecision;
+import dev.quorate.recovery.RecoveryRefused;
+import dev.quorate.recovery.Survivors;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.StoredMachine;
+import dev.quorate.storage.Journal;
+import dev.quorate.storage.JournalReader;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Loses some nodes permanently, recovers the cluster from the others, and compares the report of
+/// the recovery with what each vShard holds afterwards.
+public final class Disaster implements Survivors {
+    /// Far less than in production, where it costs one entry each.
+    private static final long INDEX_GAP = 8;
+
+    private static final RegistryKey SEQUENCE =
+            new RegistryKey(IssuedNumbers.SEQUENCE, "orders", "");
+
+    private final Map<NodeId, JournalReader> journals = new TreeMap<>();
+    private final SimProgram program;
+    private final SimCluster cluster;
+    private final List<NodeId> all;
+    private final List<NodeId> survivors;
+
+    /// The part that depends on the program.
+    public interface Judge {
+        /// Calls [Disaster#decide], while all nodes are down.
+        RecoveryDecision decide(Survivors survivors);
+
+        /// Checks that a replica of the owner has all writes up to the reported log time.
+        void verify(VShardId vshard, long certainMicros, StateMachine replica);
+    }
+
+    public static RecoveryDecision decide(Survivors survivors) {
+        return RecoveryDecision.of(survivors, INDEX_GAP, Long.MAX_VALUE);
+    }
+
+    public Disaster(SimProgram program) {
+        this.program = program;
+        cluster = program.cluster;
+        all = LongStream.rangeClosed(1, cluster.config().nodes()).mapToObj(NodeId::new).toList();
+        List<NodeId> shuffled = new ArrayList<>(all);
+        Collections.shuffle(shuffled, program.random);
+        survivors =
+                shuffled
+                        .subList(
+                                0,
+                                1
+                                        + program.random.nextInt(
+                                                all.size()
+                                                        - (cluster.config().replicas() == 3
+                                                                ? 2
+                                                                : 1)))
+                        .stream()
+                        .sorted()
+                        .toList();
+    }
+
+    /// Makes survivors miss what follows, all of it or the entries of one group, while vShards
+    /// move.
+    public void fallBehind() {
+        cluster.simulation().heal().run(Duration.ofMillis(300));
+        GroupId missed = new GroupId(program.random.nextInt(cluster.config().groups() + 1));
+        boolean splits = missed.equals(GroupId.METADATA);
+        MetadataView view = Objects.requireNonNull(cluster.view());
+        if (splits) {
+            cluster.propose(program.random.pick(all), new MoveOperator(program).creation(view));
+        }
+        if (program.random.chance(0.3)) {
+            cluster.simulation().crash(program.random.pick(survivors));
+        } else {
+            survivors.forEach(node -> cluster.simulation().dropMessages(missed, node));
+        }
+        GroupId target = splits ? view.routing().nextGroup() : missed;
+        program.repeat(Duration.ofMillis(150), () -> moveTo(target));
+        cluster.propose(
+                program.random.pick(all),
+                new RegistryChange.Put(
+                        SEQUENCE, Bytes.utf8("1000"), /* owner= */ null, RegistryChange.ABSENT));
+    }
+
+    private void moveTo(GroupId target) {
+        MetadataView view = cluster.view();
+        VShardId vshard = program.random.pick(CommandMix.VSHARDS);
+        GroupId source = view == null ? null : view.routing().groupOf(vshard);
+        if (source != null) {
+            cluster.propose(
+                    program.random.pick(all),
+                    new VShardMove.Prepare(vshard, source, target, VShardMove.PAUSE_MICROS));
+        }
+    }
+
+    /// Loses the nodes, recovers the cluster and checks it.
+    ///
+    /// @return false if the recovery was refused or is not needed, so that the run ends
+    public boolean strike(Judge judge) {
+        program.stop();
+        program.lateSteps.stop();
+        long lastNumber = lastNumber();
+        List<NodeId> lost = all.stream().filter(node -> !survivors.contains(node)).toList();
+        lost.forEach(cluster::retire);
+        if (program.random.chance(0.3)) {
+            revoke(lost);
+        }
+        all.forEach(cluster.simulation()::crash);
+
+        survivors.forEach(node -> journals.put(node, cluster.readJournal(node)));
+        RecoveryDecision decision;
+        try {
+            decision = judge.decide(this);
+        } catch (RecoveryRefused refused) {
+            if (Stream.of("has its majority", "was installing", "usable replica", "never founded")
+                    .noneMatch(String.valueOf(refused.getMessage())::contains)) {
+                throw refused;
+            }
+            return false;
+        }
+        if (!decision.isNeeded()) {
+            return false;
+        }
+        cluster.event(
+                "recovery from "
+                        + survivors
+                        + ": "
+                        + decision.vshards().subList(0, CommandMix.VSHARDS.size()));
+        // twice, as after a crash before its end
+        for (int left = 1 + program.random.nextInt(2); left > 0; left--) {
+            write(decision);
+        }
+        cluster.simulation().heal();
+        ClusterRest rest = new ClusterRest(program);
+        rest.await();
+        // states that differ only in keys that expire soon cannot be told apart
+        cluster.simulation().run(Duration.ofMillis(1_200));
+        rest.await();
+
+        for (VShardId vshard : CommandMix.VSHARDS) {
+            judge.verify(
+                    vshard,
+                    decision.vshards().get(vshard.value()).certainMicros(),
+                    rest.owners(vshard).getFirst());
+        }
+        if (lastNumber() < lastNumber) {
+            throw cluster.unsafe("after the recovery a sequence issues " + lastNumber + " again");
+        }
+        program.count("recoveries");
+        if (decision.vshards().stream().anyMatch(found -> found.copiedFrom() != null)) {
+            program.count("recoveries with copies");
+        }
+        return true;
+    }
+
+    private long lastNumber() {
+        MetadataView view = cluster.view();
+        return view == null ? 0 : IssuedNumbers.last(view, SEQUENCE.name());
+    }
+
+    /// What the manual asks for while group 0 has its majority.
+    private void revoke(List<NodeId> lost) {
+        cluster.simulation().heal().run(Duration.ofMillis(600));
+        lost.forEach(node ->
+                cluster.propose(
+                        survivors.getFirst(),
+                        new MetadataEntry.DenyNode(
+                                node, "lost", List.of(), MetadataEntry.DenyNode.Care.FORCED)));
+        cluster.simulation().run(Duration.ofMillis(50));
+    }
+
+    private void write(RecoveryDecision decision) {
+        decision.plan().steps().stream()
+                .filter(GroupStep::isNew)
+                .forEach(step -> cluster.machines(step.leader().node()).remove(step.group()));
+        Map<NodeId, Journal> open = new TreeMap<>();
+        RecoveryWriter.write(decision, node -> open.computeIfAbsent(node, cluster::rewriteJournal));
+    }
+
+    @Override
+    public List<NodeId> nodes() {
+        return survivors;
+    }
+
+    @Override
+    public List<StoredReplica> stored(NodeId node) {
+        return Objects.requireNonNull(journals.get(node)).replicas();
+    }
+
+    @Override
+    public @Nullable MetadataSnapshot savedMetadata(NodeId node) {
+        return cluster.savedMetadata(node);
+    }
+
+    @Override
+    public List<Entry> read(NodeId node, GroupId group, long fromIndex) {
+        return Objects.requireNonNull(journals.get(node)).read(group, fromIndex, 1 << 12);
+    }
+
+    @Override
+    public StateMachine scratch(NodeId node, GroupId group) {
+        StoredMachine stored = cluster.machines(node).get(group);
+        return stored == null ? blank(group) : stored.copy();
+    }
+
+    @Override
+    public StateMachine blank(GroupId group) {
+        return program.create(group);
+    }
+}

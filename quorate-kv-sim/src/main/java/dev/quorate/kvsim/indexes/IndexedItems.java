@@ -1,0 +1,349 @@
+package dev.quorate.kvsim.indexes;
+
+import static dev.quorate.tables.relation.Expr.column;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.Sorted;
+import dev.quorate.indexes.EntityTable;
+import dev.quorate.indexes.replica.HostedTables;
+import dev.quorate.kvsim.EntityScenario;
+import dev.quorate.kvsim.EntitySimulation;
+import dev.quorate.kvsim.StoreScenario;
+import dev.quorate.kvsim.cluster.SimArchive;
+import dev.quorate.kvsim.entities.SimEntities;
+import dev.quorate.kvsim.redis.CrossSlotMix;
+import dev.quorate.message.Read;
+import dev.quorate.message.Write;
+import dev.quorate.node.Queries;
+import dev.quorate.node.RejectedException;
+import dev.quorate.query.QueryFailure;
+import dev.quorate.sim.Prng;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.tables.Column;
+import dev.quorate.tables.Row;
+import dev.quorate.tables.relation.Expr;
+import dev.quorate.tables.relation.Relation;
+import dev.quorate.tables.search.Hit;
+import dev.quorate.tables.search.Text;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One run of an `IndexScenario`: its entities, and the clients that write and query them.
+public final class IndexedItems {
+    static final List<String> WORDS = List.of("red", "green", "blue");
+    private static final List<String> KEYS =
+            CrossSlotMix.TAGS.stream()
+                    .flatMap(tag -> IntStream.range(0, 4).mapToObj(i -> tag + i))
+                    .toList();
+
+    record Item(@Nullable String colour, long price, String notes) {}
+
+    record Replace(Item item) implements Write<Boolean> {}
+
+    record Tag(long number, boolean clears) implements Write<Boolean> {}
+
+    record Delete() implements Write<Boolean> {}
+
+    record Show() implements Read<Shown> {}
+
+    record Shown(Item item, List<Long> tags) {}
+
+    private static final Sorted<Long, Long> TAGS = Sorted.of("tags", Long.class, Long.class);
+
+    private static final Entity<Item> ITEM =
+            Entity.of("item", new Item("red", 0, "blue"))
+                    .with(TAGS)
+                    .onWrite(
+                            Replace.class,
+                            (item, replace) -> {
+                                item.set(replace.item());
+                                return true;
+                            })
+                    .onWrite(
+                            Tag.class,
+                            (item, tag) -> {
+                                if (tag.clears()) {
+                                    item.clear(TAGS);
+                                }
+                                item.put(TAGS, tag.number(), 1L);
+                                return true;
+                            })
+                    .onWrite(
+                            Delete.class,
+                            (item, _) -> {
+                                item.delete();
+                                return true;
+                            })
+                    .onRead(
+                            Show.class,
+                            (item, _) -> new Shown(item.get(), item.range(TAGS).keys()));
+
+    static final EntityTable<Item> ITEMS =
+            EntityTable.of(
+                    ITEM, Column.string("colour"), Column.integer("price"), Column.text("notes"));
+    private static final EntityTable<Long> ELEMENTS = EntityTable.of(ITEM, TAGS);
+
+    private final SimEntities program;
+    private final SimIndexFiles files;
+    private final IndexAudit audit;
+    private final Prng random;
+    private long lastPrice = 100;
+
+    private IndexedItems(SimEntities program) {
+        this.program = program;
+        random = program.random;
+        files = new SimIndexFiles(program);
+        audit = new IndexAudit(program, files);
+    }
+
+    private static Entities indexing(String... columns) {
+        return Entities.of(ITEM).with(ITEMS.indexed(columns), ELEMENTS);
+    }
+
+    public static Map<String, Integer> play(SimCluster cluster, boolean restores) {
+        Entities after = indexing("colour", "price", "notes");
+        boolean rollsOut = !restores && cluster.random().chance(0.25);
+        SimEntities program =
+                new SimEntities(cluster, rollsOut ? indexing("price", "notes") : after, after);
+        try {
+            new IndexedItems(program).run(rollsOut, restores);
+            return program.counts;
+        } finally {
+            program.close();
+        }
+    }
+
+    private void run(boolean rollsOut, boolean restores) {
+        program.starting =
+                (process, hosted) -> {
+                    audit.started(process.id, hosted.tables());
+                    if (hosted.tables() instanceof HostedTables tables) {
+                        tables.runIn(files.of(process));
+                    }
+                };
+        program.start(
+                StoreScenario.STORE_CALM.config(random).withRoomForServices().withLargeSegments(),
+                1);
+        files.hasFaults = random.nextBoolean();
+        if (restores) {
+            EntityScenario.Moments archive = new EntityScenario.Moments(program);
+            archive.record(this::next);
+            check();
+            program.run(client -> KEYS.forEach(key -> client.ask(ITEM, key, new Delete())));
+            EntityScenario.awaitEmpty(program);
+            SimArchive.restore(program, archive.any(random));
+            program.count("restores");
+        } else {
+            program.load(this::next);
+            program.repeat(Duration.ofMillis(30), audit::compareLater);
+            if (rollsOut) {
+                program.rollOut();
+            } else {
+                program.cluster.storm(0.5);
+                restartOne();
+                program.cluster.storm(0.2);
+            }
+        }
+        check();
+    }
+
+    /// Perhaps with a program that marks nothing, or has other indexes, for a while.
+    private void restartOne() {
+        NodeId node = random.pick(audit.nodes());
+        if (random.nextBoolean()) {
+            Entities other = random.pick(List.of(Entities.of(ITEM), indexing("colour")));
+            program.atStart =
+                    _ -> {
+                        program.atStart = UnaryOperator.identity();
+                        return other;
+                    };
+            program.restart(node, () -> {});
+            program.atStart = UnaryOperator.identity();
+            program.count("rollbacks");
+        }
+        program.restart(node, () -> {});
+        // a crash of another node may have taken the other program
+        audit.nodes().stream()
+                .filter(audit::lacksIndexes)
+                .forEach(other -> program.restart(other, () -> {}));
+    }
+
+    private Item anyItem() {
+        return new Item(
+                random.chance(0.2) ? null : random.pick(WORDS),
+                random.nextInt(10),
+                random.pick(WORDS) + " " + random.pick(WORDS));
+    }
+
+    private void next(EntitySimulation.Client client) {
+        String key = random.pick(KEYS);
+        String other = random.pick(KEYS);
+        Replace replace = new Replace(anyItem());
+        switch (random.nextInt(12)) {
+            case 0 -> client.ask(ITEM, key, new Delete());
+            case 1 -> client.ask(ITEM, key, new Tag(random.nextInt(5), random.chance(0.3)));
+            case 2, 3 ->
+                    client.transact(
+                            List.of(key, other),
+                            all -> all.ask(ITEM, key, replace) && all.ask(ITEM, other, replace));
+            case 4 -> compareAtOneMoment();
+            case 5 ->
+                    readOwnWrite(
+                            client,
+                            random.pick(CrossSlotMix.TAGS) + "own" + ++lastPrice,
+                            lastPrice);
+            default -> client.ask(ITEM, key, replace);
+        }
+    }
+
+    private static Queries queriesOf(SimEntities.Running node) {
+        return Objects.requireNonNull(node.process().node.queries());
+    }
+
+    private <R> R query(Function<SimEntities.Running, R> query) {
+        return program.call(
+                false,
+                node -> {
+                    try {
+                        return query.apply(node);
+                    } catch (RejectedException refused) {
+                        // a node without tables does not know their functions
+                        throw refused.outcome().code() == Outcome.Code.UNSUPPORTED
+                                ? new RejectedException(
+                                        QueryFailure.lost(refused.outcome().sentence()).outcome())
+                                : refused;
+                    }
+                });
+    }
+
+    private void readOwnWrite(EntitySimulation.Client client, String key, long price) {
+        client.ask(ITEM, key, new Replace(new Item("own", price, "w" + price)));
+        boolean searches = random.nextBoolean();
+        require(
+                List.of(key),
+                query(node ->
+                        searches
+                                ? Text.of(ITEMS.table(), "notes")
+                                        .search(queriesOf(node), "w" + price, 5)
+                                        .stream()
+                                        .map(Hit::key)
+                                        .toList()
+                                : keysWhere(column("price").eq(price), queriesOf(node))),
+                "after its write");
+        client.ask(ITEM, key, new Delete());
+        program.count("own writes");
+    }
+
+    private static List<String> keysWhere(Expr condition, Queries queries) {
+        return Relation.of(ITEMS.table()).where(condition).limit(1_000).list(queries).stream()
+                .map(Row::key)
+                .toList();
+    }
+
+    private void require(Object expected, Object found, String what) {
+        if (!expected.equals(found)) {
+            throw program.cluster.unsafe(
+                    "a query " + what + " gives " + found + " instead of " + expected);
+        }
+    }
+
+    private record Answers(
+            SortedMap<String, Shown> model,
+            List<String> byColour,
+            List<String> byPrice,
+            List<String> byWord,
+            List<String> tags,
+            boolean usedIndex) {}
+
+    /// The handlers are the model.
+    private boolean compareAtOneMoment() {
+        String word = random.pick(WORDS);
+        long least = random.nextInt(10);
+        Answers answers =
+                query(node ->
+                        node.transactions()
+                                .snapshot(moment -> {
+                                    Queries queries = queriesOf(node).at(moment);
+                                    SortedMap<String, Shown> model = new TreeMap<>();
+                                    boolean[] usedIndex = {false};
+                                    try (Stream<Map.Entry<String, Shown>> all =
+                                            node.entities()
+                                                    .all(ITEM)
+                                                    .at(moment)
+                                                    .askEach(new Show())) {
+                                        all.forEach(one -> model.put(one.getKey(), one.getValue()));
+                                    }
+                                    return new Answers(
+                                            model,
+                                            keysWhere(
+                                                    column("colour").eq(word),
+                                                    queries.onReceipt(receipt ->
+                                                            usedIndex[0] = receipt.usedIndex())),
+                                            keysWhere(
+                                                    column("price")
+                                                            .gt(least)
+                                                            .and(column("price").le(least + 3)),
+                                                    queries),
+                                            Text.of(ITEMS.table(), "notes")
+                                                    .search(queries, word, 1_000)
+                                                    .stream()
+                                                    .map(Hit::key)
+                                                    .sorted()
+                                                    .toList(),
+                                            Relation.of(ELEMENTS.table())
+                                                    .limit(1_000)
+                                                    .list(queries)
+                                                    .stream()
+                                                    .map(row -> row.key() + row.get(Column.ELEMENT))
+                                                    .toList(),
+                                            usedIndex[0]);
+                                }));
+        Function<Predicate<Item>, List<String>> keys =
+                test ->
+                        answers.model().entrySet().stream()
+                                .filter(one -> test.test(one.getValue().item()))
+                                .map(Map.Entry::getKey)
+                                .toList();
+        require(keys.apply(item -> word.equals(item.colour())), answers.byColour(), "by equality");
+        require(
+                keys.apply(item -> item.price() > least && item.price() <= least + 3),
+                answers.byPrice(),
+                "by a range");
+        require(keys.apply(item -> item.notes().contains(word)), answers.byWord(), "by a word");
+        require(
+                answers.model().entrySet().stream()
+                        .flatMap(one ->
+                                one.getValue().tags().stream().map(tag -> one.getKey() + tag))
+                        .toList(),
+                answers.tags(),
+                "of elements");
+        program.count(answers.usedIndex() ? "queries with an index" : "queries without an index");
+        return answers.usedIndex();
+    }
+
+    private void check() {
+        files.hasFaults = false;
+        program.settle();
+        audit.finish();
+        program.run(_ -> {
+            for (int attempt = 0; !compareAtOneMoment(); attempt++) {
+                if (attempt == 20) {
+                    throw program.cluster.unsafe("no lookup uses an index that is ready");
+                }
+            }
+        });
+    }
+}

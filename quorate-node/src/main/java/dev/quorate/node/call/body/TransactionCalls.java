@@ -1,0 +1,414 @@
+package dev.quorate.node.call.body;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.api.UnloadableState;
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.EntityFormats;
+import dev.quorate.entity.EntityType;
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.message.Refusal;
+import dev.quorate.node.GivingUp;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.Transaction;
+import dev.quorate.node.UnknownException;
+import dev.quorate.node.call.BodyScope;
+import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.call.EntityHost;
+import dev.quorate.node.call.InactiveVersion;
+import dev.quorate.node.transaction.SlotAccess;
+import dev.quorate.node.transaction.TransactionJob;
+import dev.quorate.service.Codec;
+import dev.quorate.service.ServiceAnswer;
+import dev.quorate.service.ServiceHost;
+import dev.quorate.service.Services;
+import dev.quorate.service.WorkingKey;
+import dev.quorate.session.SessionKey;
+import dev.quorate.transaction.SlotBytes;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.RequestId;
+import dev.quorate.types.SlotSet;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the transactions of an application. Thread-safe.
+public final class TransactionCalls {
+    /// One instance, so that jobs can share a run.
+    private static final Function<SlotAccess, KeyWorkspace> WORKSPACE = KeyWorkspace::new;
+
+    /// The runner ends each job soon after its deadline; this covers a node that has failed.
+    private static final Duration GRACE = Duration.ofSeconds(30);
+
+    private static final Outcome.Rejected LATE =
+            new Outcome.Rejected(
+                    Outcome.Code.TIMEOUT,
+                    Outcome.Retry.NOW,
+                    null,
+                    "the deadline passed before the transaction began; choose a longer one");
+
+    private final ClientNode node;
+    private final List<String> hosted;
+
+    private final ClassValue<BodyProfile> profiles = new Profiles();
+
+    private static final class Profiles extends ClassValue<BodyProfile> {
+        @Override
+        protected BodyProfile computeValue(Class<?> body) {
+            return new BodyProfile();
+        }
+    }
+
+    /// Creates the calls of a node.
+    public TransactionCalls(ClientNode node) {
+        this.node = node;
+        hosted =
+                switch (node.machines()) {
+                    case ServiceHost host -> host.services().transactional();
+                    case EntityHost host -> List.copyOf(host.types().keySet());
+                    default -> List.of();
+                };
+    }
+
+    /// See [dev.quorate.node.TransactionClient#transact].
+    public <R extends @Nullable Object> R run(
+            List<byte[]> keys, Function<Transaction, R> body, Duration deadline) {
+        return await(start(keys, body, deadline), deadline);
+    }
+
+    /// See [dev.quorate.node.TransactionClient#transactAsync].
+    public <R extends @Nullable Object> CompletableFuture<R> runAsync(
+            List<byte[]> keys, Function<Transaction, R> body, Duration deadline) {
+        CompletableFuture<R> result = start(keys, body, deadline);
+        return GivingUp.on(result, result.whenCompleteAsync((_, _) -> {}, node.scheduler()::spawn));
+    }
+
+    private <R extends @Nullable Object> CompletableFuture<R> start(
+            List<byte[]> keys, Function<Transaction, R> body, Duration deadline) {
+        BodyProfile profile = profiles.get(body.getClass());
+        Declared declared = declare(keys, profile.used);
+        Function<KeyWorkspace, R> run =
+                workspace -> new OpenTransaction(node, workspace, profile.used).run(body);
+        SlotTransaction local =
+                SlotTransaction.of(node, profile, keys.getFirst(), declared.slots());
+        return local == null
+                ? new Call<R>(declared, run, deadline).start()
+                : startInSlot(local, declared, run, deadline);
+    }
+
+    /// The result of the effect is the number of its run, so the body's own needs no codec.
+    private <R extends @Nullable Object> CompletableFuture<R> startInSlot(
+            SlotTransaction local,
+            Declared declared,
+            Function<KeyWorkspace, R> run,
+            Duration deadline) {
+        AtomicInteger runs = new AtomicInteger();
+        Map<Integer, CompletableFuture<R>> endings = new ConcurrentHashMap<>();
+        Function<KeyWorkspace, Bytes> numbered =
+                workspace -> {
+                    int number = runs.incrementAndGet();
+                    CompletableFuture<R> ending = new CompletableFuture<>();
+                    endings.put(number, ending);
+                    try {
+                        ending.complete(run.apply(workspace));
+                    } catch (Refusal refusal) {
+                        workspace.rollBack();
+                        ending.completeExceptionally(refusal);
+                    }
+                    return new BytesWriter().i32(number).finish();
+                };
+        return local.<R>start(
+                /* id= */ null,
+                numbered,
+                number -> Objects.requireNonNull(endings.get(new BytesReader(number).i32())),
+                left -> new Call<R>(declared, run, left).start(),
+                deadline);
+    }
+
+    /// See [dev.quorate.node.TransactionClient#transactOnce].
+    public <R extends @Nullable Object> R runOnce(
+            RequestId id,
+            List<byte[]> keys,
+            Codec<R> codec,
+            Function<Transaction, R> body,
+            Duration deadline) {
+        AtomicBoolean isFirst = new AtomicBoolean();
+        Bytes kept;
+        try {
+            int slot = firstSlotOf(keys);
+            KeptResult place =
+                    new KeptResult.InMemory(SessionKey.of(id, KeySlot.vshardOfSlot(slot)), slot);
+            kept =
+                    attemptOnce(
+                            place,
+                            /* digest= */ null,
+                            keys,
+                            new Once<R>(profiles.get(body.getClass()), codec, body, isFirst),
+                            deadline);
+        } catch (RejectedException rejected) {
+            if (isFirst.get() && rejected.outcome().code() == Outcome.Code.INVALID) {
+                throw rejected;
+            }
+            throw new UnknownException(
+                    rejected.outcome().sentence()
+                            + "; an earlier call with this id may have committed");
+        }
+        return valueOf(kept, codec);
+    }
+
+    /// See [dev.quorate.node.TransactionClient#transactOnce(String, List, Class, Function)].
+    public <R extends @Nullable Object> R runOnce(
+            String idempotencyKey,
+            List<byte[]> keys,
+            Codec<R> codec,
+            Function<Transaction, R> body,
+            Duration deadline) {
+        KeptResult place = KeptResult.of(node, "transaction", idempotencyKey);
+        return valueOf(
+                attemptOnce(
+                        place,
+                        /* digest= */ null,
+                        keys,
+                        profiles.get(body.getClass()),
+                        codec,
+                        body,
+                        deadline),
+                codec);
+    }
+
+    /// The slot whose group coordinates a transaction.
+    public static int firstSlotOf(List<byte[]> keys) {
+        if (keys.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "a transaction needs at least one key: declare those that it uses");
+        }
+        return KeySlot.of(keys.getFirst());
+    }
+
+    private <R extends @Nullable Object> R valueOf(Bytes kept, Codec<R> codec) {
+        if (kept.at(0) >= EntityResult.FIRST_TAG
+                && EntityResult.decode(kept) instanceof EntityResult.Refused refused) {
+            throw refused.toRefusal(formatsOf(refused.type()));
+        }
+        return codec.decode(BodyScope.valueOf(kept));
+    }
+
+    /// Like [#runOnce], but a rejection concerns only this call.
+    ///
+    /// @param digest of the caller's message, which a repetition must have too; null for none
+    /// @return the kept result: an [EntityResult.Refused] or a [ServiceAnswer]
+    /// @throws EntityException if the result belongs to another message
+    public <R extends @Nullable Object> Bytes attemptOnce(
+            KeptResult place,
+            @Nullable Long digest,
+            List<byte[]> keys,
+            BodyProfile profile,
+            Codec<R> codec,
+            Function<Transaction, R> body,
+            Duration deadline) {
+        return attemptOnce(
+                place,
+                digest,
+                keys,
+                new Once<R>(profile, codec, body, new AtomicBoolean()),
+                deadline);
+    }
+
+    /// @param isFirst is set if no result was kept
+    private record Once<R extends @Nullable Object>(
+            BodyProfile profile,
+            Codec<R> codec,
+            Function<Transaction, R> body,
+            AtomicBoolean isFirst) {}
+
+    private <R extends @Nullable Object> Bytes attemptOnce(
+            KeptResult place,
+            @Nullable Long digest,
+            List<byte[]> keys,
+            Once<R> once,
+            Duration deadline) {
+        Set<String> used = once.profile().used;
+        Declared own = declare(keys, used);
+        own.reads().add(place.query());
+        Declared declared =
+                new Declared(
+                        own.firstSlot(), own.slots().union(SlotSet.of(place.slot())), own.reads());
+        Function<KeyWorkspace, Bytes> body =
+                workspace -> {
+                    Bytes kept = workspace.keptResult(place, node.code());
+                    once.isFirst().set(kept == null);
+                    once.profile().ran(workspace.isShared() && declared.slots().size() > 1);
+                    if (kept == null) {
+                        Bytes result = resultOf(workspace, used, once.codec(), once.body());
+                        kept =
+                                digest == null
+                                        ? result
+                                        : new BytesWriter().i64(digest).bytes(result).finish();
+                        workspace.keepResult(place, kept, node.code());
+                    }
+                    return kept;
+                };
+        SlotTransaction local =
+                SlotTransaction.of(node, once.profile(), keys.getFirst(), declared.slots());
+        CompletableFuture<Bytes> started =
+                local != null && digest == null && place instanceof KeptResult.InMemory memory
+                        ? local.<Bytes>start(
+                                memory.key(),
+                                workspace -> resultOf(workspace, used, once.codec(), once.body()),
+                                CompletableFuture::completedFuture,
+                                left -> new Call<>(declared, body, left).start(),
+                                deadline)
+                        : new Call<>(declared, body, deadline).start();
+        Bytes kept = await(started, deadline);
+        return digest == null ? kept : resultWith(digest, new BytesReader(kept));
+    }
+
+    private static Bytes resultWith(long digest, BytesReader kept) {
+        if (kept.i64() != digest) {
+            throw new EntityException(
+                    EntityException.Kind.KEY_REUSED,
+                    "the idempotency key was used for another message: use a new key");
+        }
+        return kept.bytes();
+    }
+
+    private EntityFormats formatsOf(String name) {
+        EntityType type =
+                node.machines() instanceof EntityHost host ? host.types().get(name) : null;
+        return type == null ? EntityFormats.STANDARD : type.formats();
+    }
+
+    private <R extends @Nullable Object> Bytes resultOf(
+            KeyWorkspace workspace,
+            Set<String> used,
+            Codec<R> codec,
+            Function<Transaction, R> body) {
+        try {
+            Bytes encoded = codec.encode(new OpenTransaction(node, workspace, used).run(body));
+            var _ = codec.decode(encoded); // fails before the commit, and not after it
+            return new ServiceAnswer.Value(encoded).encode();
+        } catch (Refusal refusal) {
+            workspace.rollBack();
+            String type = used.stream().findFirst().orElse("");
+            return EntityResult.Refused.of(type, formatsOf(type), refusal).encode();
+        } catch (RejectedException rejected) {
+            if (rejected.outcome().code() != Outcome.Code.REFUSED) {
+                throw rejected;
+            }
+            workspace.rollBack();
+            return new ServiceAnswer.Refused(rejected.outcome().sentence()).encode();
+        }
+    }
+
+    private <R extends @Nullable Object> R await(CompletableFuture<R> result, Duration deadline) {
+        return node.await(
+                result,
+                deadline.plus(GRACE),
+                () ->
+                        new UnknownException(
+                                "the transaction has no outcome long after its deadline"));
+    }
+
+    private record Declared(int firstSlot, SlotSet slots, List<SlotBytes> reads) {}
+
+    private Declared declare(List<byte[]> keys, Set<String> used) {
+        BodyScope.requireOutside();
+        int firstSlot = firstSlotOf(keys);
+        Collection<String> services = used.isEmpty() ? hosted : used;
+        int[] slots = new int[keys.size()];
+        List<SlotBytes> reads = new ArrayList<>();
+        for (int i = 0; i < slots.length; i++) {
+            slots[i] = KeySlot.of(keys.get(i));
+            for (String service : services) {
+                String key = new String(keys.get(i), StandardCharsets.UTF_8);
+                reads.add(
+                        node.machines() instanceof EntityHost host
+                                ? host.fetching(service, key)
+                                : new SlotBytes(slots[i], WorkingKey.fetching(service, key)));
+            }
+        }
+        return new Declared(firstSlot, SlotSet.of(slots), reads);
+    }
+
+    /// One call, which is usually one job.
+    private final class Call<R extends @Nullable Object> {
+        private final Declared declared;
+        private final Function<KeyWorkspace, R> body;
+        private final long endNanos;
+        private final CompletableFuture<R> result = new CompletableFuture<>();
+
+        Call(Declared declared, Function<KeyWorkspace, R> body, Duration deadline) {
+            this.declared = declared;
+            this.body = body;
+            endNanos = node.scheduler().nanos() + deadline.toNanos();
+        }
+
+        CompletableFuture<R> start() {
+            // the queries of a state machine would not see the buffered writes of other bodies
+            submit(
+                    node.machines() instanceof Services || node.entities() != null
+                            ? TransactionJob.Mode.SHARED
+                            : TransactionJob.Mode.ALONE);
+            return result;
+        }
+
+        private void submit(TransactionJob.Mode mode) {
+            if (result.isDone()) {
+                return;
+            }
+            if (node.scheduler().nanos() - endNanos >= 0) {
+                result.completeExceptionally(new RejectedException(LATE));
+                return;
+            }
+            CompletableFuture<R> job =
+                    node.runner()
+                            .run(
+                                    new TransactionJob<KeyWorkspace, R>(
+                                            mode,
+                                            declared.firstSlot(),
+                                            declared.slots(),
+                                            declared.reads(),
+                                            WORKSPACE,
+                                            body,
+                                            node.until(endNanos)));
+            var _ = GivingUp.on(job, result);
+            var _ =
+                    job.whenComplete((value, failure) -> {
+                        switch (failure) {
+                            case null -> result.complete(value);
+                            case InactiveVersion version ->
+                                    node.scheduler().spawn(() -> submitAfter(version, mode));
+                            // another body of the run may have caused it
+                            case UnloadableState _ when mode == TransactionJob.Mode.SHARED ->
+                                    submit(TransactionJob.Mode.ALONE);
+                            default -> {
+                                node.bodyFailed("a transaction body", failure);
+                                result.completeExceptionally(failure);
+                            }
+                        }
+                    });
+        }
+
+        private void submitAfter(InactiveVersion version, TransactionJob.Mode mode) {
+            try {
+                version.await(node, endNanos);
+                submit(mode);
+            } catch (RuntimeException failure) {
+                result.completeExceptionally(failure);
+            }
+        }
+    }
+}

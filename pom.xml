@@ -16,8 +16,8 @@
 
   <modules>
     <module>quorate-bom</module>
-    <module>checks</module>
-    <module>quorate-fuzz</module>
+    <module>tests/checks</module>
+    <module>tests/quorate-fuzz</module>
     <module>quorate-messages</module>
     <module>quorate-client</module>
     <module>quorate-core</module>
@@ -37,12 +37,12 @@
     <module>quorate-spring-boot-starter</module>
     <module>quorate-kv-sim</module>
     <module>quorate-app</module>
-    <module>scenarios</module>
-    <module>tutorial</module>
+    <module>tests/scenarios</module>
+    <module>tests/tutorial</module>
     <module>quorate-bench</module>
     <module>quorate-peers</module>
     <module>examples</module>
-    <module>released</module>
+    <module>tests/released</module>
   </modules>
 
   <properties>
@@ -439,34 +439,60 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
               <doclint>none</doclint>
-              <!-- the exported packages, and the API of the jars without a module descriptor -->
+              <!-- the API: ArchitectureTest compares this list with ApiSurface -->
               <sourceFileIncludes>
-                <include>dev/quorate/admin/*.java</include>
+                <include>dev/quorate/admin/NodeAdmin.java</include>
+                <include>dev/quorate/admin/NodeMetrics.java</include>
                 <include>dev/quorate/api/*.java</include>
-                <include>dev/quorate/check/*.java</include>
+                <include>dev/quorate/app/AdminInterface.java</include>
+                <include>dev/quorate/changes/*.java</include>
+                <include>dev/quorate/check/CheckRecord.java</include>
+                <include>dev/quorate/check/Mismatch.java</include>
+                <include>dev/quorate/check/Repair.java</include>
                 <include>dev/quorate/client/*.java</include>
-                <include>dev/quorate/core/*.java</include>
                 <include>dev/quorate/entities/*.java</include>
                 <include>dev/quorate/entity/*.java</include>
                 <include>dev/quorate/indexes/*.java</include>
-                <include>dev/quorate/kv/*.java</include>
-                <include>dev/quorate/lock/*.java</include>
-                <include>dev/quorate/changes/*.java</include>
+                <include>dev/quorate/kv/KeyWatch.java</include>
+                <include>dev/quorate/kv/KvStateMachines.java</include>
+                <include>dev/quorate/kv/command/KeyChange.java</include>
+                <include>dev/quorate/kv/command/KvQuery.java</include>
+                <include>dev/quorate/kv/command/QueryCodec.java</include>
+                <include>dev/quorate/kvsim/EntitySimulation.java</include>
                 <include>dev/quorate/listener/*.java</include>
+                <include>dev/quorate/lock/*.java</include>
                 <include>dev/quorate/message/*.java</include>
-                <include>dev/quorate/metadata/*.java</include>
+                <include>dev/quorate/metadata/CacheApplier.java</include>
+                <include>dev/quorate/metadata/CatalogChange.java</include>
+                <include>dev/quorate/metadata/CatalogHistory.java</include>
+                <include>dev/quorate/metadata/CommittedEntry.java</include>
+                <include>dev/quorate/metadata/DecisionLog.java</include>
+                <include>dev/quorate/metadata/DescriptorId.java</include>
+                <include>dev/quorate/metadata/DescriptorLease.java</include>
+                <include>dev/quorate/metadata/Founding.java</include>
+                <include>dev/quorate/metadata/MetadataApplier.java</include>
+                <include>dev/quorate/metadata/MetadataCache.java</include>
+                <include>dev/quorate/metadata/MetadataEntry.java</include>
+                <include>dev/quorate/metadata/MetadataState.java</include>
+                <include>dev/quorate/metadata/MetadataView.java</include>
+                <include>dev/quorate/metadata/MigrationChange.java</include>
+                <include>dev/quorate/metadata/NodeBoot.java</include>
+                <include>dev/quorate/metadata/RestoreState.java</include>
+                <include>dev/quorate/metadata/RoutingChange.java</include>
+                <include>dev/quorate/metadata/TopologyChange.java</include>
                 <include>dev/quorate/node/*.java</include>
                 <include>dev/quorate/node/config/*.java</include>
                 <include>dev/quorate/node/coordination/*.java</include>
-                <include>dev/quorate/node/directory/*.java</include>
-                <include>dev/quorate/node/identity/*.java</include>
-                <include>dev/quorate/placement/*.java</include>
+                <include>dev/quorate/node/directory/StartRefused.java</include>
+                <include>dev/quorate/node/recovery/ClusterRecovery.java</include>
+                <include>dev/quorate/node/recovery/StoppedMachines.java</include>
                 <include>dev/quorate/query/*.java</include>
-                <include>dev/quorate/raft/*.java</include>
                 <include>dev/quorate/service/*.java</include>
-                <include>dev/quorate/sim/*.java</include>
+                <include>dev/quorate/sim/OperationContract.java</include>
+                <include>dev/quorate/sim/ServiceSimulation.java</include>
+                <include>dev/quorate/sim/StateMachineContract.java</include>
+                <include>dev/quorate/sim/TestCluster.java</include>
                 <include>dev/quorate/spring/*.java</include>
-                <include>dev/quorate/storage/*.java</include>
                 <include>dev/quorate/tables/*.java</include>
                 <include>dev/quorate/tables/array/*.java</include>
                 <include>dev/quorate/tables/graph/*.java</include>
@@ -474,11 +500,8 @@
                 <include>dev/quorate/tables/search/*.java</include>
                 <include>dev/quorate/tables/series/*.java</include>
                 <include>dev/quorate/tables/store/*.java</include>
-                <include>dev/quorate/transport/*.java</include>
+                <include>dev/quorate/transport/JoinToken.java</include>
                 <include>dev/quorate/types/*.java</include>
-                <include>dev/quorate/app/AdminInterface.java</include>
-                <include>dev/quorate/kv/command/KeyChange.java</include>
-                <include>dev/quorate/kvsim/EntitySimulation.java</include>
                 <include>${javadoc.substitute}</include>
               </sourceFileIncludes>
               <!-- the module's own jar, for the classes whose sources are left out -->

@@ -258,7 +258,7 @@ final class Attack {
     }
 
     private void simulate(List<String> scenarios, long firstSeed, int seeds) {
-        Stream.of("quorate-sim", "scenarios")
+        Stream.of("quorate-sim", "tests/scenarios")
                 .flatMap(module ->
                         read(Path.of("..", module, "src/test/resources/regressions.txt")).lines())
                 .map(line -> line.split(" +", 3))

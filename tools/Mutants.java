@@ -280,7 +280,7 @@ final class Mutants {
             classPath.append(":../quorate-entities/target/test-classes");
         }
         // these hold simulations that are no scenarios, and can only be recorded as killers
-        classPath.append(":../scenarios/target/test-classes");
+        classPath.append(":../tests/scenarios/target/test-classes");
         if (module.equals("quorate-core")) {
             classPath.append(":../quorate-sim/target/test-classes");
         }

@@ -55,12 +55,14 @@ pages_in() { # DIRECTORY: its pages, as chapters below its index
 } >"$book/src/SUMMARY.md"
 "$mdbook" build "$book" --dest-dir "$site"
 
-# The jars of Javadoc and the site show the same packages: those that the profile `release` lists.
-mvn -q -B -Dmaven.test.skip -Dspotless.check.skip -pl '!checks,!scenarios,!tutorial,!examples,!released,!quorate-bench,!quorate-peers' \
+# The jars of Javadoc and the site show the same classes: those that the profile `release` lists.
+mvn -q -B -Dmaven.test.skip -Dspotless.check.skip -pl '!tests/checks,!tests/scenarios,!tests/tutorial,!examples,!tests/released,!quorate-bench,!quorate-peers' \
     compile dependency:build-classpath -DincludeScope=compile -Dmdep.outputFile=target/site.classpath "$@"
 # shellcheck disable=SC2046 # patterns
 ls $(sed -n 's|.*<include>\(dev/quorate/.*\)</include>|quorate-*/src/main/java/\1|p' pom.xml) >"$book/sources"
 classpath=$(for file in quorate-*/target/site.classpath; do tr : '\n' <"$file"; echo; echo "$PWD/${file%site.classpath}classes"; done | sort -u | paste -sd: -)
 "$JAVA_HOME/bin/javadoc" -J-XX:TieredStopAtLevel=1 -quiet -Xdoclint:none -notimestamp -encoding UTF-8 -windowtitle Quorate -doctitle Quorate \
+    -overview tools/javadoc-overview.html -group Entities 'dev.quorate.entit*:dev.quorate.message:dev.quorate.node:dev.quorate.indexes' \
+    -group Clients 'dev.quorate.client:dev.quorate.lock:dev.quorate.changes:dev.quorate.spring:dev.quorate.listener' \
     -cp "$classpath" -d "$site/api" "@$book/sources"
 echo "Open $site/index.html"

@@ -17,7 +17,42 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  test:
+  first-tier:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, macos-15]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: mvn -B verify
+
+  # the `quorate` command and its tests need a shell, so this tests the libraries
+  windows:
+    runs-on: windows-2025
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: >-
+          mvn -B verify -pl examples -am -Dfast "-Dtest=DurableFilesTest" "-Dit.test=OtherSystemsIT"
+          "-Dsurefire.failIfNoSpecifiedTests=false" "-Dfailsafe.failIfNoSpecifiedTests=false"
+
+  full-tier:
     runs-on: ubuntu-24.04
     # Debian, because the tests install its packages; privileged, for network namespaces and small disks
     container:
@@ -39,12 +74,12 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - name: Test; everything once a week and for tags
+      - name: Lints, slow tests and mutants; everything once a week and for tags
         env:
-          SCOPE: ${{ (github.event_name == 'schedule' || github.ref_type == 'tag') && '--all' || '' }}
+          SCOPE: ${{ (github.event_name == 'schedule' || github.ref_type == 'tag') && 'all' || 'commit' }}
         run: |
           git config --global --add safe.directory "$PWD"
-          .ci/run ${SCOPE:+"$SCOPE"}
+          tools/suite.sh "$SCOPE"
 
   release:
     if: github.event_name != 'pull_request'

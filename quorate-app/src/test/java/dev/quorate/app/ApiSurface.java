@@ -99,12 +99,7 @@ final class ApiSurface {
     static List<String> promised(JavaClasses build, int clusterVersion) {
         Stream<JavaClass> taught =
                 build.stream()
-                        .filter(type ->
-                                clusterVersion >= ClusterVersion.V4
-                                        && isOurs(type)
-                                        && isReachable(type))
-                        .filter(type ->
-                                TAUGHT_SINCE_V4.matcher(shortName(type.getName())).matches());
+                        .filter(type -> clusterVersion >= ClusterVersion.V4 && isTaught(type));
         return Stream.concat(declared(build), taught)
                 .flatMap(type -> Stream.concat(Stream.of(type), namedBy(type)))
                 .map(JavaClass::getName)
@@ -113,6 +108,18 @@ final class ApiSurface {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /// Whether all classes of a package are API, except the hidden ones.
+    static boolean isWhole(String packageName) {
+        return PACKAGES.contains(shortName(packageName)) || packageName.startsWith(OURS + "tables");
+    }
+
+    /// Whether the manuals teach a class whose package is not API as a whole.
+    static boolean isTaught(JavaClass type) {
+        return isOurs(type)
+                && isReachable(type)
+                && TAUGHT_SINCE_V4.matcher(shortName(type.getName())).matches();
     }
 
     /// Quorate's classes in the supertypes and the public and protected members of a class.

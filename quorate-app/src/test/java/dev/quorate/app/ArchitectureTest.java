@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
+import dev.quorate.types.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -362,7 +363,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void exactlyThePackagesOfTheApiAreExportedAndDocumented() throws IOException {
+    void exactlyThePackagesOfTheApiAreExported() throws IOException {
         Set<String> expected = new TreeSet<>(VALUE_PACKAGES);
         expected.add("dev.quorate.spring"); // the starter is not on this class path
         ApiSurface.declared(ALL).forEach(type -> expected.add(type.getPackageName()));
@@ -373,16 +374,39 @@ class ArchitectureTest {
                 .filter(name -> name.startsWith("dev.quorate.tables"))
                 .forEach(expected::add);
 
-        assertThat(
-                        find(
-                                "<include>(dev/quorate/.*)/.*</include>",
-                                Files.readString(Path.of("../pom.xml"))))
-                .map(directory -> directory.replace('/', '.'))
-                .hasSameElementsAs(expected);
+        assertThat(expected)
+                .filteredOn(name -> !name.equals("dev.quorate.spring"))
+                .allSatisfy(name ->
+                        assertThat(ALL.getPackage(name).isAnnotatedWith(Internal.class))
+                                .as("@Internal on " + name)
+                                .isEqualTo(!ApiSurface.isWhole(name)));
         // these jars have no descriptor
         expected.removeIf(name ->
                 name.matches("dev\\.quorate\\.(kv|kvsim|entities|indexes|app|spring|tables)\\b.*"));
         assertThat(find("exports (\\S+);", descriptors())).hasSameElementsAs(expected);
+    }
+
+    /// The API, and the values that its signatures name.
+    @Test
+    void javadocShowsOnlyTheApi() throws IOException {
+        Set<String> expected = new TreeSet<>(Set.of("spring/*", "kv/command/KeyChange"));
+        Stream.of(
+                        ApiSurface.declared(ALL),
+                        ALL.stream().filter(ApiSurface::isTaught),
+                        ApiSurface.declared(ALL)
+                                .flatMap(ApiSurface::namedBy)
+                                .filter(type -> VALUE_PACKAGES.contains(type.getPackageName())))
+                .flatMap(types -> types)
+                .map(type ->
+                        ApiSurface.isWhole(type.getPackageName())
+                                ? type.getPackageName() + ".*"
+                                : type.getName().replaceAll("\\$.*", ""))
+                .forEach(name -> expected.add(ApiSurface.shortName(name).replace('.', '/')));
+        assertThat(
+                        find(
+                                "<include>dev/quorate/(.*)\\.java</include>",
+                                Files.readString(Path.of("../pom.xml"))))
+                .containsExactlyElementsOf(expected);
     }
 
     /// The compiler checks this only for modules with a descriptor.

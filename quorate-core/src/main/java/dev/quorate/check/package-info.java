@@ -3,7 +3,9 @@
 ///
 /// This is a consistency check at a common log index, with a digest per vShard in place of a Merkle
 /// tree. Results are compared continuously, too.
+@Internal
 @NullMarked
 package dev.quorate.check;
 
+import dev.quorate.types.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -7,7 +7,9 @@
 /// This is Multi-Raft: many groups share one event loop, one write-ahead log and coalesced
 /// heartbeats. Queues to the lanes use credit-based flow control, and excess load is refused by
 /// admission control.
+@Internal
 @NullMarked
 package dev.quorate.core;
 
+import dev.quorate.types.Internal;
 import org.jspecify.annotations.NullMarked;

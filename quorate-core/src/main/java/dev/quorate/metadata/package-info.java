@@ -8,7 +8,9 @@
 ///
 /// It is the control plane, as a replicated state machine that every node follows, not a separate
 /// service.
+@Internal
 @NullMarked
 package dev.quorate.metadata;
 
+import dev.quorate.types.Internal;
 import org.jspecify.annotations.NullMarked;

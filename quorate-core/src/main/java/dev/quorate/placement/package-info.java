@@ -8,7 +8,9 @@
 ///
 /// It works as a level-triggered reconciler: it compares the desired placement with the reported
 /// one, and proposes the next step.
+@Internal
 @NullMarked
 package dev.quorate.placement;
 
+import dev.quorate.types.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -7,7 +7,9 @@
 /// Raft with pre-vote, check-quorum, joint consensus, learners, leadership transfer, ReadIndex and
 /// leader leases. Unlike in the paper, entries carry a timestamp, idle groups stop their heartbeats
 /// (quiescence), and a replica that has lost data never votes again.
+@Internal
 @NullMarked
 package dev.quorate.raft;
 
+import dev.quorate.types.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -2,7 +2,9 @@
 /// protocol. Uses only the embedding API, like any other application.
 ///
 /// Start with [dev.quorate.kv.KvServer].
+@Internal
 @NullMarked
 package dev.quorate.kv;
 
+import dev.quorate.types.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -63,14 +63,18 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
-/// A running node. It shards and replicates a [dev.quorate.api.StateMachine] and makes it durable.
+/// A running node. It shards and replicates an application's [entities][dev.quorate.entity.Entity],
+/// and keeps them on disk.
 ///
 /// ```java
-/// try (Quorate node = Quorate.startSingle(directory, group -> new MyStateMachine())) {
-///     byte[] reply = node.shards().write(key, command).get();
-///     byte[] value = node.shards().read(key, query, ReadLevel.LINEARIZABLE).get();
+/// try (Quorate node = Quorate.startSingle(directory, Entities.of(COUNTER))) {
+///     long count = node.entity(COUNTER, "visits").ask(new Add(1));
 /// }
 /// ```
+///
+/// Instead, it can host [services][dev.quorate.service.Service] on the heap, or a
+/// [dev.quorate.api.StateMachine] of bytes, which [#shards] reaches. [QuorateBuilder] starts a node
+/// of a cluster.
 ///
 /// Thread-safe.
 public final class Quorate implements Cluster, AutoCloseable {

@@ -4,7 +4,9 @@
 /// Start with [dev.quorate.sim.Simulation]. It runs the production classes of core and storage.
 ///
 /// This is deterministic simulation testing, with fault injection.
+@Internal
 @NullMarked
 package dev.quorate.sim;
 
+import dev.quorate.types.Internal;
 import org.jspecify.annotations.NullMarked;

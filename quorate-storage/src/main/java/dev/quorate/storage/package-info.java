@@ -6,7 +6,9 @@
 ///
 /// The journal is a segmented write-ahead log with group commit. Because all groups share it, space
 /// is reclaimed by copying live records forward.
+@Internal
 @NullMarked
 package dev.quorate.storage;
 
+import dev.quorate.types.Internal;
 import org.jspecify.annotations.NullMarked;

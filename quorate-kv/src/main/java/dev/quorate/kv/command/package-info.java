@@ -3,7 +3,9 @@
 ///
 /// Start with [dev.quorate.kv.command.KvWrite] and [dev.quorate.kv.command.KvQuery]. Depends on
 /// `types` only.
+@Internal
 @NullMarked
 package dev.quorate.kv.command;
 
+import dev.quorate.types.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -2,7 +2,9 @@
 /// not start.
 ///
 /// Start with [dev.quorate.node.directory.NodeDirectory].
+@Internal
 @NullMarked
 package dev.quorate.node.directory;
 
+import dev.quorate.types.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,7 +3,9 @@
 ///
 /// Start with [dev.quorate.node.identity.ClusterSecurity], which combines the parts and has the
 /// operations for operators.
+@Internal
 @NullMarked
 package dev.quorate.node.identity;
 
+import dev.quorate.types.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -37,6 +37,7 @@ final class LibraryTour {
 
     private LibraryTour() {}
 
+    @SuppressWarnings("JUnitMethodInvoked") // the test kits must run in this JVM, too
     public static void main(String[] args) throws Exception {
         Path home = Path.of(args[0]);
         client(home.resolve("single"));

@@ -28,14 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @Tag("needs:QUORATE_TEST_KUBERNETES")
 class KubernetesIT {
-    private static final String KUBECONFIG =
-            """
-            current-context: test
-            contexts: [{name: test, context: {cluster: test, user: test}}]
-            users: [{name: test, user: {token: "%s"}}]
-            clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", certificate-authority: apiserver.crt}}]
-            """;
-
     private static final List<Process> SERVERS = new ArrayList<>();
 
     @TempDir private static Path directory;
@@ -47,7 +39,15 @@ class KubernetesIT {
         int port = ports.any();
         String token = UUID.randomUUID().toString();
         Files.writeString(directory.resolve("tokens.csv"), token + ",test,test,system:masters\n");
-        Files.writeString(directory.resolve("kubeconfig"), KUBECONFIG.formatted(token, port));
+        Files.writeString(
+                directory.resolve("kubeconfig"),
+                """
+                current-context: test
+                contexts: [{name: test, context: {cluster: test, user: test}}]
+                users: [{name: test, user: {token: "%s"}}]
+                clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", certificate-authority: apiserver.crt}}]
+                """
+                        .formatted(token, port));
         byte[] key =
                 KeyPairGenerator.getInstance("RSA").generateKeyPair().getPrivate().getEncoded();
         Files.writeString(
@@ -186,6 +186,7 @@ class KubernetesIT {
         String preStop = kubectl(pod + "{.spec.containers[0].lifecycle.preStop.exec.command[*]}");
         assertThat(preStop).startsWith("quorate safe-to-stop --wait ");
         assertThat(Settings.parseDuration(preStop.split(" ", -1)[3]))
-                .isBetween(Duration.ofHours(1), Duration.ofSeconds(3660 - 60));
+                .as("a minute less than the grace period")
+                .isEqualTo(Duration.ofHours(1));
     }
 }

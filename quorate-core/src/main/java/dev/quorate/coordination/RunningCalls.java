@@ -102,7 +102,10 @@ final class RunningCalls {
             if (running.steps.advance()) {
                 all.remove(running.call.id);
                 awake.remove(running.call.id);
-            } else if (running.steps.awaitedQueue() instanceof RegistryKey queue) {
+                continue;
+            }
+            RegistryKey queue = running.steps.awaitedQueue();
+            if (queue != null) {
                 running.queue = queue;
                 awake.remove(running.call.id);
                 parked.add(running);

@@ -146,7 +146,7 @@ class NodeLockSessionTest {
         Random random = new Random(1);
         ClientTable table = ClientTable.EMPTY;
         for (int step = 0; step < 2_000; step++) {
-            long id = 1 + random.nextInt(20);
+            long id = 1L + random.nextInt(20);
             ClaimSession session = table.session(id);
             TimedHold hold = table.hold("name" + id % 3, "holder" + id);
             table =

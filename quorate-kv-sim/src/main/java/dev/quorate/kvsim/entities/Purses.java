@@ -36,6 +36,8 @@ public final class Purses {
         NEW
     }
 
+    /// The state of one entity.
+    ///
     /// @param sent the number of the last message to each key
     /// @param faults what has arrived twice, out of order, or with another id
     public record Purse(

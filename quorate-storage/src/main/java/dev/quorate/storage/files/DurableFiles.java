@@ -102,8 +102,10 @@ public final class DurableFiles {
         if (isPosix(path)) {
             setPermissions(
                     path, PosixFilePermissions.fromString(isDirectory ? "rwx------" : "rw-------"));
-        } else if (Files.getFileAttributeView(path, AclFileAttributeView.class)
-                instanceof AclFileAttributeView acl) {
+            return;
+        }
+        AclFileAttributeView acl = Files.getFileAttributeView(path, AclFileAttributeView.class);
+        if (acl != null) {
             acl.setAcl(
                     List.of(
                             AclEntry.newBuilder()

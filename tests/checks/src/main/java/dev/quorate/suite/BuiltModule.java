@@ -40,7 +40,7 @@ final class BuiltModule {
     private BuiltModule(Element pom) {
         this.pom = pom;
         name = text(pom, "artifactId");
-        directory = Path.of(text(pom, "build", "directory")).getParent();
+        directory = Path.of(text(pom, "build", "directory"), "..").normalize();
     }
 
     /// The modules with tests in the output of `mvn help:effective-pom`.

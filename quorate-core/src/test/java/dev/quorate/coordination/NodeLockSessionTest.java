@@ -41,6 +41,17 @@ class NodeLockSessionTest {
     }
 
     @Test
+    void aWaiterGetsTheLockAtItsReleaseAndNotAtItsOwnLimit() {
+        Started lock = nodes.one.done(LOCK);
+        Started next = nodes.two.start(LOCK, 60);
+        nodes.run(2);
+        assertThat(next.result).isNull();
+        lock.release();
+        nodes.run(1);
+        assertThat(next.result).isInstanceOf(Done.class);
+    }
+
+    @Test
     void aFreeLockNeedsNoLimit() {
         assertThat(nodes.one.start(LOCK, 0).await()).isInstanceOf(Done.class);
     }

@@ -30,7 +30,7 @@ echo "programs: $SECONDS s"
 
 # Another build may have replaced the classes since, with those of other sources.
 if [ "$(cat "$home/built" 2>/dev/null)" != "$sources" ] ||
-    [ -n "$(find ./{*,tests/*}/target/{classes,test-classes,lib} -newer "$home/built" -print -quit)" ]; then
+    [ -n "$(find ./*/target/{classes,test-classes,lib} tests/*/target/{classes,test-classes} -newer "$home/built" -print -quit)" ]; then
     began=$SECONDS
     rm -f "$home/built"
     mvn -q -B -Pfull -DskipTests -Dspotless.check.skip -Dmaven.compiler.useIncrementalCompilation=$recompiles verify \

@@ -31,7 +31,7 @@ final class StrictJdk {
 
     private StrictJdk() {}
 
-    /// @return the JVM option that uses the copies
+    /// Writes the patched classes, and returns the JVM option that uses them.
     static String patchIn(Path directory) throws IOException {
         save(directory, StrictFileRules.class, bytesOf(StrictFileRules.class));
         int applied = 0;

@@ -56,6 +56,7 @@ public final class StrictFileRules {
         requireName(path, attributes);
     }
 
+    @SuppressWarnings("DoNotCallSuggester") // the patched JDK calls it
     public static void setPosixFilePermissions(Path path, Set<?> permissions) {
         throw refused(new UnsupportedOperationException("POSIX permissions of " + path));
     }

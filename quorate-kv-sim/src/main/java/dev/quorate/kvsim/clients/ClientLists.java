@@ -115,6 +115,8 @@ public final class ClientLists {
         next(client, /* repeaters= */ null);
     }
 
+    /// Makes a random call.
+    ///
     /// @param repeaters gives clients that repeat a write with its idempotency key; null for no
     ///   such key
     public void next(SimClient client, @Nullable Supplier<SimClient> repeaters) {

@@ -152,6 +152,8 @@ public final class EntityClients {
                         });
     }
 
+    /// Makes a random call.
+    ///
     /// @param usesKeys whether writes may have idempotency keys, whose results outlast the run
     public void next(SimEntities program, Client client, boolean usesKeys) {
         String key = random.pick(KEYS);

@@ -24,6 +24,8 @@ public final class ScriptedEntity {
     static final List<Sorted<Long, Long>> LISTS =
             List.of(Sorted.of("a", Long.class, Long.class), Sorted.of("b", Long.class, Long.class));
 
+    /// The state of one entity.
+    ///
     /// @param due the time of the last timer that was set
     public record Value(long balance, long fired, long due, Set<Long> tags) {
         static final Value NEW = new Value(0, 0, 0, Set.of());

@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceBackups {
     private static final String NAME = "backup";
 
+    /// A backup, and the lists that it must contain.
+    ///
     /// @param pages by vShard, like `lists`
     public record Backup(
             BackupManifest manifest,

@@ -10,6 +10,8 @@ import java.util.TreeMap;
 
 /// The state of one slot of a [SlotListMachine].
 public final class SlotList {
+    /// An element of the list.
+    ///
     /// @param micros log time of the write; 0 if a timer has appended it
     public record Item(long number, long micros) {}
 

@@ -49,4 +49,11 @@ class SuiteScopeTest {
     private static TaggedClass type(String module, String name, String tag) {
         return new TaggedClass(module, name, Set.of(tag), false);
     }
+
+    @Test
+    void aChangeInTheFolderOfTestModulesSelectsItsModule() {
+        SuiteScope scope = new SuiteScope.Changed(List.of("tests/scenarios/pom.xml"));
+        assertThat(scope.hasQuickTests("scenarios")).isTrue();
+        assertThat(scope.hasQuickTests("tutorial")).isFalse();
+    }
 }

@@ -83,7 +83,7 @@ case $command in
         done
         diff "$release/SHA256SUMS" "$work/again/SHA256SUMS" || fail "two builds differ in these files." 1
         cd "$root"
-        mvn -B verify -pl tutorial -am -Dtest=none -Dit.test=TutorialIT -Dtutorial.repository="file://$release/maven" \
+        mvn -B verify -pl tests/tutorial -am -Dtest=none -Dit.test=TutorialIT -Dtutorial.repository="file://$release/maven" \
             -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
         echo "Two builds are equal, and the tutorial runs with Maven and Gradle." ;;
     signed-release)

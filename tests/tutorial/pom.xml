@@ -25,6 +25,11 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
+      <artifactId>quorate-indexes</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
       <artifactId>quorate-listener</artifactId>
       <scope>test</scope>
     </dependency>

@@ -31,6 +31,8 @@ class JavaExcerptsTest {
                         "README.md",
                         "docs/embedding.md",
                         "docs/client.md",
+                        "docs/entities.md",
+                        "docs/changes.md",
                         "docs/messages.md",
                         "docs/indexes.md",
                         "docs/transactions.md",

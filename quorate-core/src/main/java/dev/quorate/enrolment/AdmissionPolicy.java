@@ -145,7 +145,7 @@ public final class AdmissionPolicy {
                     "two live nodes have the name %s: member %s still answers"
                             .formatted(member.linksAddress(), old));
         }
-        if (silence.silentNanos(old) < replaceAfterNanos) {
+        if (silence.silentNanos(view, old) < replaceAfterNanos) {
             return notYet(
                     "member %s has this name, and is replaced after %d s of silence"
                             .formatted(old, Math.ceilDiv(replaceAfterNanos, SECOND_NANOS)));

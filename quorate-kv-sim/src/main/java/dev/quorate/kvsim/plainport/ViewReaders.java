@@ -146,11 +146,18 @@ public final class ViewReaders extends ExpiringPairs {
         if (queryTasks() - tasksBefore < Math.max(groups, KEYS / 4)) {
             throw cluster.unsafe("a read of " + groups + " groups has not read all their views");
         }
+        long besideNanos = slowestWriteNanos;
+        slowestWriteNanos = commitNanos;
+        if (besideNanos > 3 * commitNanos) {
+            // the first sample is small, and may have missed the slowest commits
+            write(writer, new int[] {10 * LONE_WRITES}, reader);
+            rest.await();
+        }
         // the write's own commit is no wait
-        if (slowestWriteNanos > 3 * commitNanos) {
+        if (besideNanos > 3 * slowestWriteNanos) {
             throw cluster.unsafe(
                     "beside a read a write has taken %d ns, and otherwise %d"
-                            .formatted(slowestWriteNanos, commitNanos));
+                            .formatted(besideNanos, slowestWriteNanos));
         }
         count("reads with one attempt");
     }

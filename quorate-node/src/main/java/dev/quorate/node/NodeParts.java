@@ -15,6 +15,7 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.config.Settings;
 import dev.quorate.node.coordination.Appliers;
 import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.LeftMark;
@@ -471,6 +472,8 @@ final class NodeParts {
             StateMachineFactory factory,
             SnapshotTransfer transfer,
             Network network) {
+        Settings.misspeltVariables(System.getenv())
+                .forEach(warning -> LOG.warn("Setting ignored: {}", warning));
         NodeStart start = new NodeStart(config, network);
         Subsystems subsystems = new Subsystems();
         OpenJournal journal = start.openJournal();

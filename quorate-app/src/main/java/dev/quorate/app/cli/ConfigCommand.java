@@ -13,6 +13,8 @@ import dev.quorate.node.directory.NodeDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -39,13 +41,14 @@ public final class ConfigCommand implements Runnable {
             throws IOException {
         QuorateConfig config = load(directory);
         boolean blank = new NodeDirectory(directory).isBlank();
+        List<String> warnings = new ArrayList<>(Settings.misspeltVariables(System.getenv()));
         if (!blank) {
             Quorate.check(config);
             RunningNode.check(config);
-            CompanionSettings.warnings(config)
-                    .forEach(warning ->
-                            spec.commandLine().getErr().println("Warning: " + warning + "."));
+            warnings.addAll(CompanionSettings.warnings(config));
         }
+        warnings.forEach(
+                warning -> spec.commandLine().getErr().println("Warning: " + warning + "."));
         spec.commandLine()
                 .getOut()
                 .println(

@@ -360,7 +360,8 @@ public enum SettingKey {
             SettingType.AUTOMATIC_SIZE,
             "auto",
             "memory of the node's process, which sizes the heap, caches and memtables; auto for"
-                    + " half of the machine or container, but at least 2GiB if it has that much");
+                + " half of the machine or container, but at least 2GiB or three quarters of it,"
+                + " whichever is less");
 
     private final String key;
     private final SettingType type;
@@ -441,7 +442,7 @@ public enum SettingKey {
         return keys;
     }
 
-    private static int edits(String from, String to) {
+    static int edits(String from, String to) {
         int[] previous = new int[to.length() + 1];
         for (int j = 0; j <= to.length(); j++) {
             previous[j] = j;

@@ -14,8 +14,11 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// The effective value of every setting, with its origin. Immutable.
 public final class Settings {
@@ -23,6 +26,7 @@ public final class Settings {
     private static final long SMALL_DISK_BYTES = 512 << 20;
 
     private static final String VARIABLE_PREFIX = "QUORATE_";
+    private static final int TYPO_EDITS_MAX = 2;
 
     /// Read by commands, not by nodes.
     private static final String COMMAND_TOKEN = "QUORATE_ADMIN_TOKEN";
@@ -204,6 +208,27 @@ public final class Settings {
                                 .formatted(name, SettingKey.nearest(name, names)));
             }
         });
+    }
+
+    /// A warning for each variable that is ignored, but looks like a setting's, such as
+    /// `QUORATE_MEMROY`. Such a variable does not fail the start, because it may belong to another
+    /// program.
+    public static List<String> misspeltVariables(Map<String, String> environment) {
+        List<String> known = Stream.of(SettingKey.values()).map(SettingKey::variable).toList();
+        List<String> warnings = new ArrayList<>();
+        for (String name : new TreeSet<>(environment.keySet())) {
+            String upper = name.toUpperCase(Locale.ROOT);
+            if (upper.startsWith("Q") && !known.contains(name)) {
+                String nearest = SettingKey.nearest(upper, known);
+                if (SettingKey.edits(upper, nearest) <= TYPO_EDITS_MAX
+                        || upper.startsWith("QUORATE_MEM")) {
+                    warnings.add(
+                            "the variable %s has no effect; the nearest setting is %s"
+                                    .formatted(name, nearest));
+                }
+            }
+        }
+        return warnings;
     }
 
     /// Whether the variable has the prefix of a section of `quorate.toml`. Others, such as

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +115,38 @@ class QuorateConfigTest {
                 .hasMessage(
                         "environment: there is no setting QUORATE_RAFT_HEARTBEET; did you mean"
                                 + " QUORATE_RAFT_HEARTBEAT?");
+    }
+
+    @Test
+    void aVariableWithAMissingLetterOrInLowerCaseGetsAWarning() {
+        for (SettingKey setting : SettingKey.values()) {
+            String name = setting.variable();
+            assertThat(Settings.misspeltVariables(Map.of(name, ""))).isEmpty();
+            assertThat(Settings.misspeltVariables(Map.of(name.toLowerCase(Locale.ROOT), "")))
+                    .singleElement()
+                    .asString()
+                    .endsWith(name);
+            for (int i = 1; i < name.length(); i++) {
+                String typo = name.substring(0, i) + name.substring(i + 1);
+                assertThat(Settings.misspeltVariables(Map.of(typo, ""))).as(typo).hasSize(1);
+            }
+        }
+        assertThat(
+                        Settings.misspeltVariables(
+                                Map.of("QUORATE_MEM", "", "QUORATE_MEMORY_LIMIT", "")))
+                .hasSize(2);
+        assertThat(
+                        Settings.misspeltVariables(
+                                Map.of(
+                                        "QUORATE_ADMIN",
+                                        "",
+                                        "QUORATE_ADMIN_TOKEN",
+                                        "",
+                                        "QUORATE_JAVA_OPTS",
+                                        "",
+                                        "QUORATE_SERVICE_HOST",
+                                        "")))
+                .isEmpty();
     }
 
     @Test

@@ -33,6 +33,7 @@ public final class WriteAttempts {
     private final long endNanos;
     private final boolean isShared;
     private long sendNanos;
+    private long lastSentNanos;
     private final Backoff backoff = new Backoff(PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
     private int open;
     private boolean isStopped;
@@ -62,6 +63,7 @@ public final class WriteAttempts {
             return new Pause(Math.min(sendNanos - nowNanos, endNanos - nowNanos));
         }
         sendNanos = nowNanos + (HEDGE_NANOS << Math.clamp(open - 1L, 0, HEDGE_DOUBLINGS_MAX));
+        lastSentNanos = nowNanos;
         open++;
         return new Send(Math.max(1, endNanos - nowNanos));
     }
@@ -72,7 +74,11 @@ public final class WriteAttempts {
         if (last instanceof Outcome.Applied) {
             return;
         }
-        last = outcome;
+        // the timeout of the last retry must not hide why the write was retried
+        if (!isRejected(outcome, Outcome.Code.TIMEOUT)
+                || !isRejected(last, Outcome.Code.OVERLOADED)) {
+            last = outcome;
+        }
         if (outcome instanceof Outcome.Unknown unknown && doubt == null) {
             doubt = unknown;
         }
@@ -80,6 +86,15 @@ public final class WriteAttempts {
                 outcome instanceof Outcome.Rejected refused
                         && refused.retry() == Outcome.Retry.NEVER;
         sendNanos = nowNanos + backoff.nextNanos(random.nextLong());
+        if (isRejected(outcome, Outcome.Code.OVERLOADED)
+                && endNanos - sendNanos < 2 * (nowNanos - lastSentNanos)) {
+            // a retry whose reply comes too late would turn this rejection into a doubt
+            sendNanos = endNanos;
+        }
+    }
+
+    private static boolean isRejected(@Nullable Outcome outcome, Outcome.Code code) {
+        return outcome instanceof Outcome.Rejected rejected && rejected.code() == code;
     }
 
     /// No further attempt is sent, because the node stops.

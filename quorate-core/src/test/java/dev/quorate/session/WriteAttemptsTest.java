@@ -21,6 +21,9 @@ class WriteAttemptsTest {
                     new GroupId(1), new LogPosition(1, 5), 1, Outcome.Served.WRITTEN, Bytes.EMPTY);
     private static final Outcome NO_LEADER =
             new Outcome.Rejected(Outcome.Code.NO_LEADER, Outcome.Retry.LATER, null, "no leader");
+    private static final Outcome FULL =
+            new Outcome.Rejected(
+                    Outcome.Code.OVERLOADED, Outcome.Retry.LATER, null, "the outbox is full");
     private final SplittableRandom random = new SplittableRandom(1);
 
     @Test
@@ -41,6 +44,42 @@ class WriteAttemptsTest {
                                 .map(left -> new WriteAttempts.Send(left * SECOND))
                                 .toList());
         assertThat(write.next(7 * SECOND)).isEqualTo(new WriteAttempts.Finish(APPLIED));
+    }
+
+    @Test
+    void aWriteThatFindsNoRoomUntilItsDeadlineEndsWithThatCause() {
+        for (long replyNanos = 1_000_000; replyNanos < SECOND; replyNanos *= 2) {
+            WriteAttempts write = new WriteAttempts(0, 5 * SECOND, false);
+            long nowNanos = 0;
+            while (nowNanos < 5 * SECOND) {
+                WriteAttempts.Step step = write.next(nowNanos);
+                if (step instanceof WriteAttempts.Send(long limitNanos)) {
+                    nowNanos += replyNanos;
+                    write.answered(
+                            nowNanos,
+                            limitNanos > replyNanos ? FULL : new Outcome.Unknown("late"),
+                            random);
+                } else {
+                    nowNanos += ((WriteAttempts.Pause) step).nanos();
+                }
+            }
+
+            assertThat(write.next(nowNanos)).isEqualTo(new WriteAttempts.Finish(FULL));
+        }
+    }
+
+    @Test
+    void aRetryThatTimesOutDoesNotHideTheLackOfRoom() {
+        WriteAttempts write = new WriteAttempts(0, 2 * SECOND, false);
+        write.next(0);
+        write.answered(1, FULL, random);
+        write.next(SECOND);
+        write.answered(
+                2 * SECOND,
+                new Outcome.Rejected(Outcome.Code.TIMEOUT, Outcome.Retry.NOW, null, "late"),
+                random);
+
+        assertThat(write.next(2 * SECOND)).isEqualTo(new WriteAttempts.Finish(FULL));
     }
 
     @Test

@@ -48,7 +48,7 @@ public final class Procedures {
                         (transaction, one) -> body.apply(transaction, message.cast(one))));
     }
 
-    /// Adds a query, which runs on a virtual thread and may use snapshots and [Quorate#queries]. A
+    /// Adds a query, which has a thread of its own and may use snapshots and [Quorate#queries]. A
     /// client may repeat it, so it must not write.
     public <M extends Read<R>, R extends @Nullable Object> Procedures query(
             Class<M> message, BiFunction<Quorate, M, R> body) {

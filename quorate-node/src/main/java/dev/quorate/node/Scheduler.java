@@ -52,4 +52,11 @@ public interface Scheduler {
     default void spawn(Runnable operation) {
         Callbacks.VIRTUAL.execute(operation);
     }
+
+    /// Like [#spawn], for an application's code, which may compute for long without blocking.
+    ///
+    /// @hidden
+    default void spawnPreemptible(Runnable operation) {
+        spawn(operation);
+    }
 }

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -85,13 +86,15 @@ final class RemoteTransactions {
             List<Function<Transaction, Bytes>> steps,
             Identity id,
             Duration limit) {
-        return spawn(() ->
-                transact(
-                        "batch",
-                        id,
-                        keys,
-                        tx -> steps.stream().map(step -> step.apply(tx)).toList(),
-                        limit));
+        return spawn(
+                node.scheduler()::spawn,
+                () ->
+                        transact(
+                                "batch",
+                                id,
+                                keys,
+                                tx -> steps.stream().map(step -> step.apply(tx)).toList(),
+                                limit));
     }
 
     CompletableFuture<RemoteData.Called> call(
@@ -111,26 +114,39 @@ final class RemoteTransactions {
                 new Identity(
                         id, idempotencyKey, () -> Hash64.of(procedure.stored().encode(message)));
         String scope = "call " + name;
-        return spawn(() ->
-                switch (procedure.body()) {
-                    case Procedure.Transacts(var keysOf, var code) -> {
-                        List<String> keys = keysOf.apply(message);
-                        List<Bytes> reply =
-                                transact(
-                                        scope,
-                                        identity,
-                                        keys,
-                                        tx -> List.of(replies.encode(code.apply(tx, message))),
-                                        limit);
-                        yield new RemoteData.Called(
-                                reply.getFirst(),
-                                profileOf(scope).isContended() ? "" : keys.getFirst());
-                    }
-                    case Procedure.Asks(var code) ->
-                            new RemoteData.Called(
-                                    ask(name, procedure, () -> code.apply(owner.get(), message)),
-                                    "");
-                });
+        // the body of a transaction gets its thread from the runner
+        Executor threads =
+                procedure.body() instanceof Procedure.Asks
+                        ? node.scheduler()::spawnPreemptible
+                        : node.scheduler()::spawn;
+        return spawn(
+                threads,
+                () ->
+                        switch (procedure.body()) {
+                            case Procedure.Transacts(var keysOf, var code) -> {
+                                List<String> keys = keysOf.apply(message);
+                                List<Bytes> reply =
+                                        transact(
+                                                scope,
+                                                identity,
+                                                keys,
+                                                tx ->
+                                                        List.of(
+                                                                replies.encode(
+                                                                        code.apply(tx, message))),
+                                                limit);
+                                yield new RemoteData.Called(
+                                        reply.getFirst(),
+                                        profileOf(scope).isContended() ? "" : keys.getFirst());
+                            }
+                            case Procedure.Asks(var code) ->
+                                    new RemoteData.Called(
+                                            ask(
+                                                    name,
+                                                    procedure,
+                                                    () -> code.apply(owner.get(), message)),
+                                            "");
+                        });
     }
 
     private BodyProfile profileOf(String scope) {
@@ -194,27 +210,23 @@ final class RemoteTransactions {
         }
     }
 
-    private <T> CompletableFuture<T> spawn(Supplier<T> blocking) {
+    private <T> CompletableFuture<T> spawn(Executor threads, Supplier<T> blocking) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        node.scheduler()
-                .spawn(() -> {
-                    try {
-                        result.complete(blocking.get());
-                    } catch (RemoteError
-                            | EntityException
-                            | RejectedException
-                            | UnknownException typed) {
-                        result.completeExceptionally(typed);
-                    } catch (Throwable own) {
-                        // the transaction was undone; the message may hold data that the user may
-                        // not read
-                        result.completeExceptionally(
-                                new EntityException(
-                                        EntityException.Kind.HANDLER_FAILED,
-                                        "the application has thrown a %s, and nothing was changed: see the log of %s"
-                                                .formatted(own.getClass().getName(), node.id())));
-                    }
-                });
+        threads.execute(() -> {
+            try {
+                result.complete(blocking.get());
+            } catch (RemoteError | EntityException | RejectedException | UnknownException typed) {
+                result.completeExceptionally(typed);
+            } catch (Throwable own) {
+                // the transaction was undone; the message may hold data that the user may
+                // not read
+                result.completeExceptionally(
+                        new EntityException(
+                                EntityException.Kind.HANDLER_FAILED,
+                                "the application has thrown a %s, and nothing was changed: see the log of %s"
+                                        .formatted(own.getClass().getName(), node.id())));
+            }
+        });
         return result;
     }
 }

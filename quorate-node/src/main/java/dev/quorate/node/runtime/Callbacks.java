@@ -3,12 +3,30 @@ package dev.quorate.node.runtime;
 import dev.quorate.boundary.UserCode;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /// Executors on which the futures of requests complete, and with them the caller's code.
 public final class Callbacks {
     /// A new virtual thread each time, so that callers' code may block.
     public static final Executor VIRTUAL =
             task -> Thread.ofVirtual().name("quorate-callback").start(task);
+
+    private static final int PREEMPTIBLE_MAX = 1_024;
+
+    /// Platform threads. Java does not preempt virtual ones, so one busy loop for each CPU would
+    /// stop them all, and with them the node's timers and replies. Tasks beyond the limit get
+    /// virtual threads, since those that run may wait for them.
+    static final Executor PREEMPTIBLE =
+            new ThreadPoolExecutor(
+                    0,
+                    PREEMPTIBLE_MAX,
+                    5,
+                    TimeUnit.SECONDS,
+                    new SynchronousQueue<>(),
+                    Thread.ofPlatform().name("quorate-body").daemon().factory(),
+                    (task, _) -> VIRTUAL.execute(task));
 
     private Callbacks() {}
 

@@ -36,6 +36,11 @@ public enum SystemScheduler implements Scheduler {
     }
 
     @Override
+    public void spawnPreemptible(Runnable operation) {
+        Callbacks.PREEMPTIBLE.execute(operation);
+    }
+
+    @Override
     public void after(long delayNanos, Runnable action) {
         CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, Callbacks.VIRTUAL)
                 .execute(action);

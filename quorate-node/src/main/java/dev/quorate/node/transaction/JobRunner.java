@@ -105,7 +105,7 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
                             vshard -> owners.get(vshard.value()),
                             Collections.min(List.of(deadline, observeTime)));
             gateway.scheduler()
-                    .spawn(() -> {
+                    .spawnPreemptible(() -> {
                         if (first.run(job)) {
                             end(job.id, null);
                         } else {
@@ -172,7 +172,7 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
                 ids.forEach(id -> batch.add(Objects.requireNonNull(jobs.get(id))));
                 LockedRun run = new LockedRun(number, batch, gateway, coordinator);
                 runs.put(number, run);
-                gateway.scheduler().spawn(() -> run.run(grants));
+                gateway.scheduler().spawnPreemptible(() -> run.run(grants));
             }
             case CoordinatorEffect.Resume(long number, var grants) ->
                     Objects.requireNonNull(runs.get(number)).resume(grants);

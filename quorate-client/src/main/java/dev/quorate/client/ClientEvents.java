@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 /// Logs what happens to a client's connections and sessions, and passes its state to listeners, in
 /// order and on one thread. Thread-safe.
 final class ClientEvents implements ClientObserver {
+    private static final int NAMED_MAX = 10;
     private static final System.Logger LOG = System.getLogger(QuorateClient.class.getName());
 
     private final Executor inOrder =
@@ -59,11 +60,15 @@ final class ClientEvents implements ClientObserver {
 
     @Override
     public void sessionLost(long session, List<String> claims) {
+        String lost =
+                claims.size() > NAMED_MAX
+                        ? claims.size() + " claims, among them " + claims.subList(0, NAMED_MAX)
+                        : claims.toString();
         warn(
                 "Session "
                         + session
                         + " could not be renewed, and is lost"
-                        + (claims.isEmpty() ? "." : " with " + claims + "."));
+                        + (claims.isEmpty() ? "." : " with " + lost + "."));
     }
 
     void warn(String sentence) {

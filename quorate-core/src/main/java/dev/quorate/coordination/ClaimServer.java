@@ -19,6 +19,7 @@ import dev.quorate.types.Moment;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,10 +34,20 @@ public final class ClaimServer implements CoordinationMachine {
     /// Calls in progress. Renewals are counted apart, so that waits cannot displace them.
     static final int CALLS_MAX = 32_768;
 
+    /// Entries that one session has in flight; for calls without a session, one user. A burst
+    /// beyond that waits here, because in the log it would delay the renewals of all clients.
+    static final int WINDOW = 32;
+
     private static final ClaimReply OK = new ClaimReply.Done(0, 0);
 
     private record Proposed(
-            ServedCall call, RetriedProposal proposal, Consumer<RetriedProposal> whenVisible) {}
+            ServedCall call,
+            Sender sender,
+            RetriedProposal proposal,
+            Consumer<RetriedProposal> whenVisible) {}
+
+    /// @param session 0 for none
+    private record Sender(String user, long session) {}
 
     /// Counts calls in progress, in all and by user.
     private static final class Admission {
@@ -208,6 +219,7 @@ public final class ClaimServer implements CoordinationMachine {
         } else if (!call.isFinished()) {
             propose(
                     call,
+                    claim.session(),
                     isTry
                             ? ClientChange.RequireFree.before(
                                     entry, claim.name(), claim.session(), claim.number())
@@ -226,7 +238,11 @@ public final class ClaimServer implements CoordinationMachine {
                 && table().claim(id, number) == null) {
             call.finish(OK);
         } else {
-            propose(call, new ClientChange.Release(call.user, id, number), _ -> call.finish(OK));
+            propose(
+                    call,
+                    id,
+                    new ClientChange.Release(call.user, id, number),
+                    _ -> call.finish(OK));
         }
     }
 
@@ -241,9 +257,19 @@ public final class ClaimServer implements CoordinationMachine {
     }
 
     private void propose(ServedCall call, MetadataEntry entry, Consumer<RetriedProposal> then) {
+        propose(call, /* session= */ 0, entry, then);
+    }
+
+    private void propose(
+            ServedCall call, long session, MetadataEntry entry, Consumer<RetriedProposal> then) {
         call.mayHaveEffect = true;
         long untilNanos = context.nanos + ServedCall.REPLY_NANOS;
-        proposals.add(new Proposed(call, new RetriedProposal(context, entry, untilNanos), then));
+        proposals.add(
+                new Proposed(
+                        call,
+                        new Sender(call.user, session),
+                        new RetriedProposal(context, entry, untilNanos),
+                        then));
     }
 
     @Override
@@ -263,7 +289,8 @@ public final class ClaimServer implements CoordinationMachine {
         // a call that continues may propose again
         List<Proposed> open = new ArrayList<>(proposals);
         proposals.clear();
-        open.removeIf(this::advance);
+        Map<Sender, Integer> inFlight = new HashMap<>();
+        open.removeIf(one -> advance(one, inFlight));
         proposals.addAll(0, open);
         renewals.advance();
         waits.advance();
@@ -272,11 +299,13 @@ public final class ClaimServer implements CoordinationMachine {
         confirmation.advance(lastSerial, !waits.isEmpty() || settings.hasWaits());
     }
 
-    private boolean advance(Proposed one) {
+    private boolean advance(Proposed one, Map<Sender, Integer> inFlight) {
         if (one.call.isFinished()) {
             return true;
         }
-        if (!one.proposal.advance()) {
+        // those ahead of it have earlier deadlines, so it needs no timer
+        if (inFlight.getOrDefault(one.sender, 0) >= WINDOW || !one.proposal.advance()) {
+            inFlight.merge(one.sender, 1, Integer::sum);
             return false;
         }
         if (one.proposal.isVisible()) {

@@ -141,6 +141,25 @@ class ClaimServerTest {
     }
 
     @Test
+    void aBurstOfOneSessionEntersTheLogByWindowsAndDelaysNoOtherSession() {
+        long greedy = one.open();
+        long other = one.open();
+        List<CompletableFuture<ClaimReply>> burst = new ArrayList<>();
+        for (int number = 1; number <= 500; number++) {
+            burst.add(one.start(claim(greedy, number, Duration.ZERO)));
+        }
+        var _ = one.start(claim(other, 1, Duration.ZERO));
+        one.entries = 0;
+
+        one.step();
+        assertThat(one.entries).isEqualTo(ClaimServer.WINDOW + 1);
+        assertThat(nodes.view().registry().clients().claim(other, 1)).isNotNull();
+
+        run(1);
+        assertThat(burst).allMatch(reply -> reply.resultNow() instanceof ClaimReply.Done);
+    }
+
+    @Test
     void renewalsShareOneEntryPerSecondUnlessTheyAreUrgent() {
         List<Long> sessions = List.of(one.open(), one.open(), one.open());
         List<CompletableFuture<ClaimReply>> replies = new ArrayList<>();

@@ -48,11 +48,16 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,8 +79,13 @@ class CallContractTest {
                                 }
                                 return purse.set(purse.get() + fill.coins());
                             })
+                    .onWrite(SlowFill.class, (purse, _) -> purse.set(slowly(purse.get() + 1)))
+                    .onRead(SlowCount.class, (purse, _) -> slowly(purse.get()))
                     .onRead(Show.class, (_, show) -> List.of(show.coin()));
     private static final Service<Fill, Void, Long> TILL = Json.service("till", Till::new);
+    private static final Procedures PROCEDURES =
+            Procedures.of()
+                    .transaction(Move.class, move -> List.of(move.from()), CallContractTest::move);
 
     @TempDir static Path directory;
     private static Served entities;
@@ -94,6 +104,10 @@ class CallContractTest {
     }
 
     record Show(Coin coin) implements Read<List<Coin>> {}
+
+    record SlowFill() implements Write<Long> {}
+
+    record SlowCount() implements Read<Long> {}
 
     record Unhandled() implements Write<Long> {}
 
@@ -135,12 +149,7 @@ class CallContractTest {
             implements AutoCloseable {
         static Served start(String name, StateMachineFactory machines) throws IOException {
             Quorate node = Quorate.startSingle(directory.resolve(name), machines);
-            node.register(
-                    Procedures.of()
-                            .transaction(
-                                    Move.class,
-                                    move -> List.of(move.from()),
-                                    CallContractTest::move));
+            node.register(PROCEDURES);
             KvServer listener = KvServer.start(node, ListenerOptions.at("127.0.0.1", 0));
             return new Served(node, listener, connect(listener));
         }
@@ -157,6 +166,11 @@ class CallContractTest {
         return QuorateClient.builder("127.0.0.1:" + listener.address().getPort())
                 .deadline(LIMIT)
                 .connect();
+    }
+
+    /// Takes longer than a client waits for its first node.
+    private static long slowly(long result) {
+        return new CompletableFuture<Long>().completeOnTimeout(result, 3, TimeUnit.SECONDS).join();
     }
 
     private static long move(Transaction tx, Move move) {
@@ -276,6 +290,64 @@ class CallContractTest {
         }
 
         assertThat(caller.purse("to").ask(new Fill(0))).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("full")
+    void aHandlerMayUseItsCallersWholeDeadline(Caller caller) {
+        assertThat(caller.purse("slow").ask(new SlowFill())).isEqualTo(1);
+        assertThat(caller.purse("slow").ask(new SlowCount())).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("full")
+    void aSlowBodyRunsOnce() {
+        AtomicInteger runs = new AtomicInteger();
+        entities.node.register(
+                PROCEDURES.transaction(
+                        SlowFill.class,
+                        _ -> List.of("slow a", "slow b"),
+                        (_, _) -> slowly(runs.incrementAndGet())));
+
+        assertThat(entities.client.call(new SlowFill())).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("full")
+    void proceduresThatComputeOnAllCpusStopNoOtherCallOrLock() throws InterruptedException {
+        int cpus = Runtime.getRuntime().availableProcessors();
+        CountDownLatch running = new CountDownLatch(2 * cpus);
+        AtomicBoolean ends = new AtomicBoolean();
+        LongSupplier loop =
+                () -> {
+                    running.countDown();
+                    while (!ends.get()) {
+                        Thread.onSpinWait();
+                    }
+                    return 0;
+                };
+        entities.node.register(
+                PROCEDURES
+                        .transaction(
+                                Fill.class,
+                                fill -> List.of("busy a" + fill.coins(), "busy b" + fill.coins()),
+                                (_, _) -> loop.getAsLong())
+                        .query(SlowCount.class, (_, _) -> loop.getAsLong()));
+        List<CompletableFuture<Long>> busy = new ArrayList<>();
+        try {
+            for (int i = 0; i < cpus; i++) {
+                busy.add(entities.client.callAsync(new Fill(i)));
+                busy.add(entities.client.callAsync(new SlowCount()));
+            }
+            assertThat(running.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+
+            assertThat(entities.client.call(new Move("idle a", "idle b", 0))).isZero();
+            entities.client.lock("beside busy loops").close();
+        } finally {
+            ends.set(true);
+        }
+        busy.forEach(CompletableFuture::join);
     }
 
     @ParameterizedTest

@@ -64,6 +64,11 @@ public record ClientCommand(Kind kind, @Nullable String key, List<String> words)
         return kind == Kind.WRITE || kind == Kind.KEYED_WRITE || kind == Kind.READ;
     }
 
+    /// Whether its `TIMEOUT` limits a handler or a transaction's body.
+    boolean runsHandler() {
+        return isWrite() || words.get(0).equals("Q.READ");
+    }
+
     /// This write with an idempotency key; itself for null.
     public ClientCommand once(@Nullable String idempotencyKey) {
         if (idempotencyKey == null) {

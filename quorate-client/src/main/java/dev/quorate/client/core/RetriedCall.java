@@ -8,6 +8,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a command to one node after another, until it has a result or its deadline has passed.
+///
+/// A handler fails for good at its attempt's `TIMEOUT`, and a transaction's body loses its work. So
+/// attempts that run one get all the time that is left, and are hedged: one that exceeds the limit
+/// stays in flight, while the next one goes to another node with the same id.
 public final class RetriedCall {
     private static final long MILLI = ClientTime.MILLI_NANOS;
     private static final long PAUSE_NANOS_MAX = 500 * MILLI;
@@ -32,6 +36,7 @@ public final class RetriedCall {
     private final long untilNanos;
     private final Runnable resume = this::send;
     private final ClientTimers.Timer deadline;
+    private final List<NodeConnection> inFlight = new ArrayList<>(1);
     private ClientTimers.Timer pause = ClientTimers.Timer.NONE;
     private List<String> identity = List.of();
     private WriteSeries.@Nullable Place place;
@@ -39,7 +44,6 @@ public final class RetriedCall {
     private String avoided;
     private String address = "";
     private int failures;
-    private boolean isInFlight;
     private boolean hasEnded;
     private boolean asksForKey;
 
@@ -91,8 +95,21 @@ public final class RetriedCall {
                             + " `quorate upgrade`");
             return;
         }
+        if (connection != null
+                && inFlight.stream().anyMatch(one -> one.address.equals(connection.address))) {
+            avoided = connection.address;
+            if (connections.map.addresses().size() == 1) {
+                // a further failure replaces the connection, which a load balancer may then lead
+                // elsewhere
+                planHedge(connection);
+            } else if (leftNanos() > 2 * PAUSE_NANOS_MAX) {
+                plan(PAUSE_NANOS_MAX, resume);
+            }
+            return;
+        }
         if (connection != null && identify(connection)) {
-            isInFlight = true;
+            inFlight.add(connection);
+            planHedge(connection);
             core.counters.retries += address.isEmpty() ? 0 : 1;
             address = connection.address;
             connection.send(words(), core.timers.nanos(), new Sent(connection));
@@ -104,6 +121,30 @@ public final class RetriedCall {
         } else {
             fail(refusal.code(), refusal.message());
         }
+    }
+
+    private boolean isHedged() {
+        return command.runsHandler() && core.connections.map.hasProtocol2();
+    }
+
+    private void planHedge(NodeConnection connection) {
+        if (isHedged() && leftNanos() - limitNanos > PAUSE_NANOS_MAX) {
+            plan(limitNanos, () -> hedge(connection));
+        }
+    }
+
+    private void hedge(NodeConnection slow) {
+        core.connections.served(slow, /* asksForRetry= */ true);
+        avoided = slow.address;
+        limitNanos = Math.min(2 * limitNanos, LIMIT_NANOS_MAX);
+        send();
+    }
+
+    /// Replaces the plan for the next attempt.
+    private void plan(long delayNanos, Runnable next) {
+        core.timers.cancel(pause);
+        core.connections.stopAwaiting(command.pool(), resume);
+        pause = core.timers.after(delayNanos, next);
     }
 
     /// Fixes the id and the expiry of a write before its first attempt (rule C1).
@@ -141,7 +182,9 @@ public final class RetriedCall {
         if (command.hasTimeout()) {
             // before the deadline, so that a rejection arrives in time
             long nanos =
-                    Math.min(limitNanos, leftNanos() - Math.min(250 * MILLI, leftNanos() / 10));
+                    Math.min(
+                            isHedged() ? LIMIT_NANOS_MAX : limitNanos,
+                            leftNanos() - Math.min(250 * MILLI, leftNanos() / 10));
             words.addAll(List.of("TIMEOUT", Long.toString(Math.max(1, nanos / MILLI))));
         }
         return words;
@@ -162,7 +205,7 @@ public final class RetriedCall {
 
         @Override
         public void replied(RespValue reply) {
-            isInFlight = false;
+            inFlight.remove(connection);
             RespValue.Failure error = reply instanceof RespValue.Failure one ? one : null;
             core.connections.served(connection, error != null && RETRIED.contains(error.code()));
             if (own != null && (error == null || !error.code().equals("TRYAGAIN"))) {
@@ -183,7 +226,7 @@ public final class RetriedCall {
 
         @Override
         public void broke(String cause) {
-            isInFlight = false;
+            inFlight.remove(connection);
             retry(cause, /* mayBeApplied= */ true);
         }
 
@@ -194,7 +237,7 @@ public final class RetriedCall {
             lastFailure = cause;
             doubt = doubt == null && mayBeApplied ? cause : doubt;
             avoided = connection.address;
-            if (doubt == null && own != null) {
+            if (doubt == null && inFlight.isEmpty() && own != null) {
                 // no attempt with this number is applied, and an open one would hold back later
                 // results
                 own.close();
@@ -208,7 +251,7 @@ public final class RetriedCall {
             long nanos = ClientTimers.backoffNanos(failures++, PAUSE_NANOS_MAX, core.random);
             // an attempt whose reply cannot arrive would only turn a rejection into a doubt
             if (leftNanos() - nanos > 100 * MILLI) {
-                pause = core.timers.after(nanos, resume);
+                plan(nanos, resume);
             }
         }
     }
@@ -216,15 +259,15 @@ public final class RetriedCall {
     /// Ends the call without a result.
     void giveUp(String code, String why) {
         String cause =
-                isInFlight
-                        ? address + " has not replied"
+                !inFlight.isEmpty()
+                        ? inFlight.get(0).address + " has not replied"
                         : Objects.requireNonNullElseGet(lastFailure, core.connections::whyNone);
         fail(code, why + ": " + cause);
     }
 
     /// A write is rejected only if every attempt was (rule C2).
     private void fail(String code, String sentence) {
-        if (command.hasEffect() && (isInFlight || doubt != null)) {
+        if (command.hasEffect() && (!inFlight.isEmpty() || doubt != null)) {
             end(
                     new CallEnd.InDoubt(
                             doubt == null ? sentence : sentence + "; before that: " + doubt));

@@ -31,13 +31,16 @@ class ClientCoreTest {
     private int protocol = 1;
     private String slots = "*0\r\n";
     private ClientTime now = new ClientTime(Long.MAX_VALUE - SECOND, 5);
-    private final ClientCore core =
-            new ClientCore(
-                    new ClientSettings(List.of("a:1", "b:1"), List.of(), 15_000),
-                    new Nodes(),
-                    new Random(1),
-                    now,
-                    ClientObserver.NONE);
+    private ClientCore core = clientOf("a:1", "b:1");
+
+    private ClientCore clientOf(String... addresses) {
+        return new ClientCore(
+                new ClientSettings(List.of(addresses), List.of(), 15_000),
+                new Nodes(),
+                new Random(1),
+                now,
+                ClientObserver.NONE);
+    }
 
     private record Sent(long connection, String address, String tag, List<String> words) {
         String text() {
@@ -210,6 +213,48 @@ class ClientCoreTest {
         assertThat(ends).singleElement().isInstanceOf(CallEnd.Replied.class);
         pass(10_000);
         assertThat(ends.get(1)).isInstanceOf(CallEnd.InDoubt.class);
+    }
+
+    @Test
+    void aSlowAttemptKeepsTheWholeDeadlineAndIsHedgedOnceOnEachNode() {
+        protocol = 2;
+        write("k");
+        Sent first = last();
+        assertThat(first.text()).endsWith("TIMEOUT 9750");
+        pass(9_000);
+        assertThat(sent).extracting(Sent::address).containsExactlyInAnyOrder("a:1", "b:1");
+        reply(first, "+5");
+        assertThat(ends).singleElement().isInstanceOf(CallEnd.Replied.class);
+    }
+
+    @Test
+    void behindALoadBalancerAStuckWriteGetsANewConnection() {
+        protocol = 2;
+        core = clientOf("a:1");
+        step(() ->
+                core.call(
+                        ClientCommand.of(
+                                ClientCommand.Kind.WRITE, "Q.WRITE", "t", "k", "Add", "{}"),
+                        60 * SECOND,
+                        ends::add));
+        Sent first = last();
+        pass(16_000);
+        assertThat(last().connection()).isNotEqualTo(first.connection());
+        assertThat(last().words().subList(0, 9)).isEqualTo(first.words().subList(0, 9));
+    }
+
+    @Test
+    void aRejectedHedgeSaysNothingAboutTheAttemptInFlight() {
+        protocol = 2;
+        write("k");
+        Sent first = last();
+        pass(2_600);
+        reply(last(), "-TRYAGAIN no leader");
+        pass(600);
+        assertThat(sent).hasSize(3);
+        assertThat(last().words().subList(0, 9)).isEqualTo(first.words().subList(0, 9));
+        reply(last(), "-INVALID EXPIRED too late");
+        assertThat(ends).singleElement().isInstanceOf(CallEnd.InDoubt.class);
     }
 
     @Test

@@ -6,7 +6,7 @@ import dev.quorate.message.Write;
 import dev.quorate.node.Quorate;
 import java.nio.file.Path;
 
-/// A number per key: the whole program of the README.
+/// A number per key: a whole program with one entity type.
 public final class Counter {
     record Add(long amount) implements Write<Long> {}
 

@@ -8,7 +8,7 @@ import dev.quorate.node.Quorate;
 import dev.quorate.node.config.QuorateConfig;
 import java.nio.file.Path;
 
-/// One of three nodes with the README's counter, which serves clients. Its arguments are those of
+/// One of three nodes with the [Counter], which serves clients. Its arguments are those of
 /// [ExampleNode]; the line `stop` ends it in order.
 final class ServedCounter {
     private ServedCounter() {}
@@ -18,7 +18,7 @@ final class ServedCounter {
         return "127.0.0.1:" + (firstPort + 2 + number);
     }
 
-    /// The README's client.
+    /// A client of these nodes.
     static long visit(String... addresses) {
         try (QuorateClient client = QuorateClient.builder(addresses).connect()) {
             return client.entity("counter", "visits").ask(new Add(1));

@@ -45,7 +45,6 @@ public final class RetriedCall {
     private String address = "";
     private int failures;
     private boolean hasEnded;
-    private boolean asksForKey;
 
     /// Whether it asks for a timed lock.
     boolean isTimedRequest;
@@ -112,7 +111,8 @@ public final class RetriedCall {
             planHedge(connection);
             core.counters.retries += address.isEmpty() ? 0 : 1;
             address = connection.address;
-            connection.send(words(), core.timers.nanos(), new Sent(connection));
+            Sent attempt = new Sent(connection);
+            connection.send(words(attempt.asksForKey), core.timers.nanos(), attempt);
             return;
         }
         RespValue.Failure refusal = connections.refusal();
@@ -170,12 +170,9 @@ public final class RetriedCall {
         return true;
     }
 
-    private List<String> words() {
+    private List<String> words(boolean asksForKey) {
         List<String> words = new ArrayList<>(command.words());
         words.addAll(identity);
-        asksForKey =
-                core.connections.map.hasProtocol2()
-                        && core.routes.asks(command, core.timers.nanos());
         if (asksForKey) {
             words.add("WITHKEY");
         }
@@ -198,6 +195,9 @@ public final class RetriedCall {
         private final NodeConnection connection;
         private final ClientTime time = core.timers.now();
         private final WriteSeries.@Nullable Place own = place;
+        private final boolean asksForKey =
+                core.connections.map.hasProtocol2()
+                        && core.routes.asks(command, core.timers.nanos());
 
         Sent(NodeConnection connection) {
             this.connection = connection;

@@ -244,6 +244,31 @@ class ClientCoreTest {
     }
 
     @Test
+    void aReplyIsReadAsItsOwnAttemptHasAskedForIt() {
+        protocol = 2;
+        for (int call = 0; call < 2; call++) {
+            step(() ->
+                    core.call(
+                            ClientCommand.of(
+                                    ClientCommand.Kind.WRITE,
+                                    "Q.CALL",
+                                    "Pay",
+                                    "{\"from\":\"ada\"}"),
+                            10 * SECOND,
+                            ends::add));
+        }
+        pass(1_900);
+        reply(sent.get(1), sent.get(1).text().contains("WITHKEY") ? "*2\r\n+5\r\n+ada" : "+5");
+        pass(200);
+        assertThat(sent.get(0).words()).contains("WITHKEY");
+        assertThat(sent.get(2).words()).doesNotContain("WITHKEY");
+
+        reply(sent.get(0), "*2\r\n+6\r\n+ada");
+
+        assertThat(((CallEnd.Replied) ends.get(1)).value().text()).isEqualTo("6");
+    }
+
+    @Test
     void aRejectedHedgeSaysNothingAboutTheAttemptInFlight() {
         protocol = 2;
         write("k");

@@ -1,4 +1,4 @@
-# Sourced by tools/suite.sh: installs the programs that the full tier uses, and finds its optional inputs.
+# Sourced by tools/suite.sh and ./build soak: installs the programs that the full tier uses, and finds its optional inputs.
 
 sudo=$([ "$(id -u)" = 0 ] || command -v sudo || true)
 missing=()

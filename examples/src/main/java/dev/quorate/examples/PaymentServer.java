@@ -63,6 +63,10 @@ public final class PaymentServer implements AutoCloseable {
     }
 
     static Shop.Payments client(int port) {
+        return client("http://127.0.0.1:" + port);
+    }
+
+    static Shop.Payments client(String url) {
         HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         return new Shop.Payments() {
             @Override
@@ -79,7 +83,7 @@ public final class PaymentServer implements AutoCloseable {
             private int send(String method, String path, String body)
                     throws IOException, InterruptedException {
                 HttpRequest request =
-                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/" + path))
+                        HttpRequest.newBuilder(URI.create(url + "/" + path))
                                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                                 .timeout(Duration.ofSeconds(10))
                                 .build();

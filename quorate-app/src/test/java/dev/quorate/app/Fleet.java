@@ -106,8 +106,12 @@ final class Fleet implements AutoCloseable {
 
     /// Runs a command of `quorate` against a node.
     Ran run(int i, String... arguments) {
+        return run(home(i), arguments);
+    }
+
+    static Ran run(Path home, String... arguments) {
         String[] all =
-                Stream.concat(Stream.of(arguments), Stream.of("--dir", home(i).toString()))
+                Stream.concat(Stream.of(arguments), Stream.of("--dir", home.toString()))
                         .toArray(String[]::new);
         StringWriter out = new StringWriter();
         StringWriter errors = new StringWriter();

@@ -33,6 +33,11 @@ final class LocalS3 implements AutoCloseable {
     private Process process;
 
     LocalS3(Path directory) throws IOException {
+        this(directory, "127.0.0.1");
+    }
+
+    /// @param host an address of this process in a [MachineNetwork]
+    LocalS3(Path directory, String host) throws IOException {
         this.directory = Files.createDirectories(directory);
         FreePorts ports = new FreePorts(new Random());
         command.add(System.getenv().getOrDefault("QUORATE_TEST_WEED", "weed"));
@@ -40,7 +45,7 @@ final class LocalS3 implements AutoCloseable {
                 List.of(
                         "server",
                         "-dir=" + directory,
-                        "-ip=127.0.0.1",
+                        "-ip=" + host,
                         "-s3",
                         "-master.volumeSizeLimitMB=64",
                         "-volume.max=50",
@@ -53,7 +58,7 @@ final class LocalS3 implements AutoCloseable {
                             "-" + part + ".port=" + port,
                             "-" + part + ".port.grpc=" + ports.any()));
         }
-        endpoint = "http://127.0.0.1:" + port;
+        endpoint = "http://" + host + ":" + port;
         start();
     }
 
@@ -72,6 +77,11 @@ final class LocalS3 implements AutoCloseable {
                     NODE_OPTIONS,
                     System.getProperty(NODE_OPTIONS, "") + " -D" + name + "=" + value);
         });
+    }
+
+    /// The JVM options with which a node uses the server.
+    static List<String> nodeOptions() {
+        return List.of(System.getProperty(NODE_OPTIONS).strip().split(" +"));
     }
 
     /// Starts the server, and waits until it has the bucket and stores objects.

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /// beyond, and the host's network is not changed. Needs root, iproute2 and nftables.
 final class MachineNetwork implements AutoCloseable {
     private static final int MACHINES = 6;
-    private static final String OPERATOR = "10.0.0.254";
+    static final String OPERATOR = "10.0.0.254";
 
     private final String name = "quorate-" + UUID.randomUUID();
     private final List<String> namespaces = new ArrayList<>();
@@ -84,12 +84,17 @@ final class MachineNetwork implements AutoCloseable {
         return rules.toString();
     }
 
-    private static String run(String command) throws IOException {
+    static String run(String command) throws IOException {
         return run(command, "");
     }
 
     private static String run(String command, String input) throws IOException {
-        Process process = new ProcessBuilder(command.split(" +")).redirectErrorStream(true).start();
+        return run(List.of(command.split(" +")), input);
+    }
+
+    /// Runs a command, which must succeed.
+    static String run(List<String> command, String input) throws IOException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (var in = process.getOutputStream()) {
             in.write(input.getBytes(UTF_8));
         }

@@ -85,7 +85,7 @@ final class ReleasedProgram {
     }
 
     /// The command line of the current build, with this program in place of its classes.
-    private List<String> command(String... arguments) throws IOException {
+    List<String> command(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(JavaCommand.of(arguments));
         // belongs to the current classes
         command.removeIf(option -> option.startsWith("-XX:AOTCache="));

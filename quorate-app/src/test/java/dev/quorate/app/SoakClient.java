@@ -35,7 +35,7 @@ final class SoakClient implements AutoCloseable {
     private static final int PIPELINES_PER_KEY = 100;
 
     private static final Set<String> REFUSALS =
-            Set.of("MOVED", "TRYAGAIN", "CLUSTERDOWN", "LOADING");
+            Set.of("MOVED", "TRYAGAIN", "CLUSTERDOWN", "LOADING", "OOM");
 
     private final String prefix;
     private final List<String> addresses;

@@ -1,0 +1,131 @@
+package dev.quorate.examples;
+
+import dev.quorate.admin.NodeAdmin;
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityHandle;
+import dev.quorate.kv.KvServer;
+import dev.quorate.kv.KvStateMachines;
+import dev.quorate.listener.server.ListenerSettings;
+import dev.quorate.message.Read;
+import dev.quorate.message.Refusal;
+import dev.quorate.message.Write;
+import dev.quorate.node.Procedures;
+import dev.quorate.node.Quorate;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+
+/// A node of `./build soak`: the [Shop] beside the Redis store, with accounts whose handler changes
+/// in each deployment. `SoakIT` of `quorate-app` compiles and runs it.
+public final class SoakShop {
+    record Account(long balance, long writes) {}
+
+    record Earned(Account account, long points) {}
+
+    record Earn() implements Write<Earned> {}
+
+    record Add(long amount) implements Write<Account> {}
+
+    record Show() implements Read<Account> {}
+
+    record Transfer(String from, String to, long amount) implements Write<Account> {}
+
+    record OrdersOf(String card) implements Read<List<String>> {}
+
+    record Search(String words) implements Read<List<String>> {}
+
+    record Sales() implements Read<Map<String, Long>> {}
+
+    private SoakShop() {}
+
+    /// Takes the node's directory and address, the URL of the payment server, and the number of the
+    /// deployment.
+    public static void main(String[] args) throws Exception {
+        Path home = Path.of(args[0]);
+        Entity<Account> accounts = accounts(Long.parseLong(args[3]));
+        CountDownLatch stop = new CountDownLatch(1);
+        CompletableFuture<Boolean> closed = new CompletableFuture<>();
+        try (KvStateMachines store =
+                        KvStateMachines.rocks(
+                                Files.createDirectories(home.resolve("data")), 64 << 20);
+                Quorate node =
+                        Quorate.builder(home)
+                                .machines(
+                                        Entities.of(Shop.ORDER, Shop.STOCK, accounts)
+                                                .with(ShopQueries.ORDERS, ShopQueries.ITEMS)
+                                                .beside(store))
+                                .procedures(procedures(accounts))
+                                .start()) {
+            node.register(Shop.tasks(PaymentServer.client(args[2])));
+            var _ = node.ended().thenRun(stop::countDown);
+            Runtime.getRuntime()
+                    .addShutdownHook(
+                            new Thread(() -> {
+                                stop.countDown();
+                                closed.join();
+                            }));
+            try (KvServer _ = KvServer.start(node, ListenerSettings.options(node));
+                    NodeAdmin _ =
+                            NodeAdmin.start(node, home, new InetSocketAddress(args[1], 8081))) {
+                stop.await();
+                node.drain();
+            }
+        } finally {
+            closed.complete(true);
+        }
+    }
+
+    private static Entity<Account> accounts(long deployment) {
+        return Entity.of("account", new Account(0, 0))
+                .onWrite(
+                        Earn.class,
+                        (account, _) -> new Earned(add(account, deployment), deployment))
+                .onWrite(Add.class, (account, add) -> add(account, add.amount()))
+                .onRead(Show.class, (account, _) -> account.get());
+    }
+
+    private static Account add(EntityHandle<Account> account, long amount) {
+        if (account.get().balance() + amount < 0) {
+            throw new Refusal("overdrawn");
+        }
+        return account.set(
+                new Account(account.get().balance() + amount, account.get().writes() + 1));
+    }
+
+    private static Procedures procedures(Entity<Account> accounts) {
+        return Procedures.of()
+                .transaction(
+                        Transfer.class,
+                        transfer -> List.of(transfer.from(), transfer.to()),
+                        (tx, transfer) -> {
+                            tx.ask(accounts, transfer.to(), new Add(transfer.amount()));
+                            return tx.ask(accounts, transfer.from(), new Add(-transfer.amount()));
+                        })
+                .query(
+                        OrdersOf.class,
+                        (node, of) ->
+                                ShopQueries.ordersOf(node.queries(), of.card()).stream()
+                                        .map(Map.Entry::getKey)
+                                        .toList())
+                .query(
+                        Search.class,
+                        (node, search) ->
+                                ShopQueries.search(node.queries(), search.words()).stream()
+                                        .map(hit -> hit.row().key())
+                                        .toList())
+                .query(
+                        Sales.class,
+                        (node, _) ->
+                                ShopQueries.sales(node.queries()).stream()
+                                        .collect(
+                                                Collectors.toMap(
+                                                        row -> row.getString("item"),
+                                                        row -> row.getLong("count"))));
+    }
+}

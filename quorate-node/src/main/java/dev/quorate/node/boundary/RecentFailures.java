@@ -1,9 +1,11 @@
 package dev.quorate.node.boundary;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.StorageFull;
 import dev.quorate.boundary.DamagedData;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.query.QueryFailure;
+import dev.quorate.types.PrintableText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,9 +61,15 @@ final class RecentFailures {
             LOG.warn("{}: {}", event, lost.getMessage());
             return;
         }
+        if (cause instanceof StorageFull full) {
+            // `health` reports the disk itself
+            LOG.debug("{}: {}", event, full.getMessage());
+            return;
+        }
         String kind =
                 NUMBERS.matcher(event).replaceAll("") + (cause == null ? "" : originOf(cause));
-        String text = cause == null ? event : event + ": " + UserCode.describe(cause);
+        String text =
+                PrintableText.line(cause == null ? event : event + ": " + UserCode.describe(cause));
         if (count(kind, text.substring(0, Math.min(text.length(), TEXT_LENGTH_MAX)))) {
             try {
                 LOG.warn("{}", event, cause);

@@ -3,6 +3,7 @@ package dev.quorate.node.boundary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.quorate.api.StorageFull;
 import dev.quorate.boundary.DamagedData;
 import java.io.IOException;
 import java.time.Duration;
@@ -61,6 +62,24 @@ class NodeBoundaryTest {
                         }),
                 _ -> {});
         assertThat(interrupted).succeedsWithin(LIMIT).isEqualTo(false);
+    }
+
+    @Test
+    void aFullDiskIsNoFailureOfTheApplication() {
+        boundary.code().failed("a scan", new StorageFull("data/g1 is full", null));
+
+        assertThat(boundary.failures()).isEmpty();
+    }
+
+    @Test
+    void aFailureIsListedInOneLine() {
+        boundary.code().failed("a task", new IOException("first\nsecond"));
+
+        assertThat(boundary.failures())
+                .singleElement()
+                .asString()
+                .contains("second")
+                .hasLineCount(1);
     }
 
     @Test

@@ -92,7 +92,7 @@ class MetricsPageTest {
                         Problem.Kind.REPLICAS_DIFFER,
                         Problem.Kind.TRANSACTIONS_IN_DOUBT,
                         Problem.Kind.DISK_LOW);
-        String page = Files.readString(PAGE.resolveSibling("troubleshooting.md"));
+        String page = Files.readString(PAGE.resolveSibling("../reference/problems.md"));
         for (Problem.Kind kind : Problem.Kind.values()) {
             assertThat(page).contains("`" + kind.label() + "`");
             assertThat(alerts.contains(kind.label()))

@@ -18,7 +18,7 @@ public sealed interface RequestForm {
     /// A read that has reserved memory for a large request or reply.
     record LargeQuery(ShardPlan.Read plan, boolean allowReplica) implements RequestForm {}
 
-    /// The five forms of a write (`docs/ARCHITECTURE.md`).
+    /// The five forms of a write.
     sealed interface Write extends RequestForm {}
 
     /// A write that needs one entry in the log of one group, and no lock.

@@ -126,7 +126,7 @@ public final class KeyMarks {
     /// Removes the marks of a group, if it has any.
     public static void remove(Engine engine, GroupId group) {
         if (engine.get(Rows.marks(group, RANGE)) != null) {
-            engine.removeRange(Rows.marks(group), Rows.end(group));
+            engine.removeRange(Rows.marks(group, IDS), Rows.generations(group));
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 ///
 /// ```text
 /// group:8  0                                               head:       version:1 generation:8
+/// group:8  0  number:8                                     marks:      see KeyMarks
 /// group:8  1  generation:8  0                              status:     version:1 index:8 stamp:8
 ///                                                                      keys:8
 /// group:8  1  generation:8  0  1                           sweep due:  stamp:8
@@ -33,7 +34,6 @@ import java.util.List;
 /// group:8  1  generation:8  7  slot:2  time:8  type 0 key  timer:      (empty)
 /// group:8  1  generation:8  7  16384:2  type 0  as a timer  attempt:    (empty)
 /// group:8  2  name                                         recording:  see StoredRecording
-/// group:8  3  number:8                                     marks:      see KeyMarks
 /// ```
 ///
 /// The group comes first, so that a command in the wrong group's log cannot change rows of another
@@ -45,7 +45,6 @@ public final class Rows {
     private static final byte HEAD = 0;
     private static final byte GENERATIONS = 1;
     private static final byte RECORDING = 2;
-    private static final byte MARKS = 3;
 
     private static final byte STATUS = 0;
     private static final byte DATA = ExportRequest.KEY_ROW;
@@ -92,18 +91,13 @@ public final class Rows {
         return finish(ByteBuffer.allocate(Long.BYTES + 1).putLong(group.value()).put(RECORDING));
     }
 
-    /// Start of the marks of changed entities, and end of the recording. They are no part of the
-    /// replicated state either.
-    public static Bytes marks(GroupId group) {
-        return finish(ByteBuffer.allocate(Long.BYTES + 1).putLong(group.value()).put(MARKS));
-    }
-
-    /// One of these rows.
+    /// A row with marks of changed entities, which are no part of the replicated state either. They
+    /// precede the generations, because 0.2.0 reads all later rows, also after a rollback.
     static Bytes marks(GroupId group, long number) {
         return finish(
                 ByteBuffer.allocate(2 * Long.BYTES + 1)
                         .putLong(group.value())
-                        .put(MARKS)
+                        .put(HEAD)
                         .putLong(number));
     }
 

@@ -315,13 +315,13 @@ final class StoredRecording {
         boolean[] exists = {false};
         engine.scan(
                 Rows.recording(group),
-                Rows.marks(group),
+                Rows.end(group),
                 (_, _) -> {
                     exists[0] = true;
                     return false;
                 });
         if (exists[0]) {
-            engine.removeRange(Rows.recording(group), Rows.marks(group));
+            engine.removeRange(Rows.recording(group), Rows.end(group));
         }
     }
 

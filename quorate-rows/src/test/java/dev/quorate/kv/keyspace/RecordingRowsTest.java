@@ -7,8 +7,18 @@ import dev.quorate.types.BytesWriter;
 import dev.quorate.types.GroupId;
 import org.junit.jupiter.api.Test;
 
-/// Otherwise the removal of a recording's row would be archived as a change of vShard 0.
 class RecordingRowsTest {
+    /// After a rollback, 0.2.0 takes each later row for one of a generation or of the recording.
+    @Test
+    void marksLieBetweenTheHeadAndTheGenerations() {
+        GroupId group = new GroupId(1);
+        for (long number : new long[] {0, 1, Long.MAX_VALUE}) {
+            assertThat(Rows.marks(group, number))
+                    .isStrictlyBetween(Rows.head(group), Rows.generations(group));
+        }
+    }
+
+    /// Otherwise the removal of a recording's row would be archived as a change of vShard 0.
     @Test
     void noRowOfARecordingBelongsToAVShard() {
         Bytes start = Rows.recording(new GroupId(1));

@@ -1,5 +1,8 @@
 package dev.quorate.backup;
 
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RestoreState;
+import dev.quorate.metadata.ServiceVersions;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -11,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// What a backup holds beside the rows of its vShards.
@@ -37,6 +42,10 @@ public record BackupManifest(
     /// Begins the formats of machines that store tables.
     public static final String TABLES = "tables with ";
 
+    private static final String ENTITY = "entity ";
+    private static final Pattern VERSIONED =
+            Pattern.compile("(?:" + TABLES + ")?(?:entity|service) (.+) in version (\\d{1,9})");
+
     /// Stands for the manifest that backups of earlier releases lack.
     public static final BackupManifest OF_STORE =
             new BackupManifest(
@@ -58,6 +67,25 @@ public record BackupManifest(
             formats.add("services of cluster version 6");
         }
         return List.copyOf(formats);
+    }
+
+    /// Leaves out the versions and entity types that the cluster has never used, so that a program
+    /// can restore the backups of a deployment that was rolled back.
+    public static List<String> usedIn(MetadataView view, List<String> formats) {
+        // restored data may have them without a recorded use
+        if (view.settings().containsKey(RestoreState.LAST)) {
+            return formats;
+        }
+        ServiceVersions versions = new ServiceVersions(view);
+        return formats.stream().filter(one -> isUsed(one, versions)).toList();
+    }
+
+    private static boolean isUsed(String format, ServiceVersions versions) {
+        Matcher versioned = VERSIONED.matcher(format);
+        return versioned.matches()
+                ? versions.isUsed(versioned.group(1), Integer.parseInt(versioned.group(2)))
+                : !format.startsWith(ENTITY)
+                        || versions.isUsed(format.substring(ENTITY.length()), 1);
     }
 
     /// Whether the rows are those of the store; otherwise they are [PieceRows].

@@ -16,9 +16,11 @@ import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RestoreStep;
+import dev.quorate.metadata.ServiceVersions;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -93,6 +95,25 @@ class MetadataRestoreTest {
                                         SavedMetadata.of(old.view()))
                                 .encode())
                 .metadata();
+    }
+
+    @Test
+    void aBackupNeedsOnlyWhatItsClusterHasUsedOrRestored() {
+        List<String> declared =
+                List.of(
+                        "entities",
+                        "entity a",
+                        "entity a in version 2",
+                        "entity a in version 3",
+                        "entity b",
+                        "service c",
+                        "service c in version 2");
+        old.apply(Objects.requireNonNull(new ServiceVersions(old.view()).activation("a", 2)));
+        fresh.apply(new RestoreStep(fresh.begin().at(RestoreState.Stage.DONE)));
+
+        assertThat(BackupManifest.usedIn(old.view(), declared))
+                .containsExactly("entities", "entity a", "entity a in version 2", "service c");
+        assertThat(BackupManifest.usedIn(fresh.view(), declared)).isEqualTo(declared);
     }
 
     @Test

@@ -131,7 +131,8 @@ public final class ClusterExport {
         /// Complete once all vShards were read.
         public BackupManifest manifest() {
             return new BackupManifest(
-                    BackupManifest.formatsAt(metadata.version(), formats()),
+                    BackupManifest.formatsAt(
+                            metadata.version(), BackupManifest.usedIn(metadata, formats())),
                     owners,
                     List.copyOf(undivided),
                     SavedMetadata.of(metadata),

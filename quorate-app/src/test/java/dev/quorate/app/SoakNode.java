@@ -43,8 +43,11 @@ final class SoakNode {
     final Path disk;
     final Path home;
 
-    /// The earlier release that it runs; null for the shop.
+    /// The earlier release that it runs; null for this build.
     volatile @Nullable ReleasedProgram release;
+
+    /// False while this build runs only the store: the shop needs a finalized upgrade.
+    volatile boolean hasShop = SoakRun.FROM.isEmpty();
 
     int deployment = 1;
     private final Path directory;
@@ -117,12 +120,21 @@ final class SoakNode {
                                     "-cp",
                                     directory.resolve("shop")
                                             + ":"
-                                            + System.getProperty("java.class.path"),
-                                    "dev.quorate.examples.SoakShop",
-                                    home.toString(),
-                                    host,
-                                    SoakPayments.URL,
-                                    Integer.toString(deployment)));
+                                            + System.getProperty("java.class.path")));
+            builder.command()
+                    .addAll(
+                            hasShop
+                                    ? List.of(
+                                            "dev.quorate.examples.SoakShop",
+                                            home.toString(),
+                                            host,
+                                            SoakPayments.URL,
+                                            Integer.toString(deployment))
+                                    : List.of(
+                                            Main.class.getName(),
+                                            "start",
+                                            "--dir",
+                                            home.toString()));
         } else {
             builder.command().addAll(old.command("start", "--dir", home.toString()));
         }

@@ -145,7 +145,7 @@ final class SoakRun {
     }
 
     /// Kills nodes while the store's clients saturate them. Those of an earlier release return one
-    /// by one with the shop.
+    /// by one with this build, and then with the shop.
     private void restartUnderFullLoad() throws IOException, InterruptedException {
         try (ScheduledExecutorService load = Executors.newScheduledThreadPool(10)) {
             startRedisClients(load, Duration.ofMillis(30));
@@ -158,6 +158,12 @@ final class SoakRun {
                 print(node + " runs this build");
             }
             operator.awaitOutput("uses version " + ClusterVersion.LATEST, "upgrade", "status");
+            for (SoakNode node : nodes) {
+                if (!node.hasShop) {
+                    node.hasShop = true;
+                    restart(node, null);
+                }
+            }
         }
     }
 

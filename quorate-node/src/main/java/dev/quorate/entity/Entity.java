@@ -95,13 +95,9 @@ public final class Entity<S> {
 
     /// Handles a write. If the handler throws, nothing changes; a [dev.quorate.message.Refusal]
     /// reaches the caller with its reason.
-    @SuppressWarnings("unchecked") // the handle decodes values as S
     public <R extends @Nullable Object, M extends Write<R>> Entity<S> onWrite(
             Class<M> message, BiFunction<EntityHandle<S>, M, R> handler) {
-        return on(
-                message,
-                /* isWrite= */ true,
-                (handle, one) -> handler.apply((EntityHandle<S>) handle, message.cast(one)));
+        return on(message, /* isWrite= */ true, new HandlerCode.OfWrite<S, R, M>(message, handler));
     }
 
     /// Handles a read, on one replica. If the handler throws [dev.quorate.api.NotYet], the read
@@ -145,9 +141,8 @@ public final class Entity<S> {
     /// Handles the timer that [EntityHandle#wakeAt] sets. If the handler fails, its changes are
     /// undone, and `health` reports it until a retry succeeds. A [dev.quorate.message.Refusal] ends
     /// the timer.
-    @SuppressWarnings("unchecked") // the handle decodes values as S
     public Entity<S> onTimer(Consumer<EntityHandle<S>> handler) {
-        return new Entity<>(type.withTimer(handle -> handler.accept((EntityHandle<S>) handle)));
+        return new Entity<>(type.withTimer(new HandlerCode.OfTimer<>(handler)));
     }
 
     /// Handles the refusal of a message that this entity has sent, or of a task that it has

@@ -475,6 +475,7 @@ final class NodeParts {
         Settings.misspeltVariables(System.getenv())
                 .forEach(warning -> LOG.warn("Setting ignored: {}", warning));
         NodeStart start = new NodeStart(config, network);
+        start.requireFormerHandlers(factory);
         Subsystems subsystems = new Subsystems();
         OpenJournal journal = start.openJournal();
         subsystems.started(Subsystem.of("journal", List.of(), STOP_WAIT, journal::close));

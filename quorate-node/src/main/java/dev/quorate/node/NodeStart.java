@@ -8,12 +8,14 @@ import dev.quorate.core.BootHistory.Lineage;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.PlacementConfig;
+import dev.quorate.entity.HandlerCode;
 import dev.quorate.lane.CheckResources;
 import dev.quorate.lane.ReplacedStates;
 import dev.quorate.lane.SnapshotExchange;
 import dev.quorate.lane.StateStore;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.node.address.Addresses;
+import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.ResultLimits;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.ClusterCatalog;
@@ -50,6 +52,7 @@ import dev.quorate.transport.NettyVersion;
 import dev.quorate.transport.NodeIdentity;
 import dev.quorate.transport.PeerDiscovery;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.JournalPosition;
@@ -61,6 +64,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -167,6 +171,22 @@ final class NodeStart {
                 new BatchLimits(config.batchWait().toNanos(), BatchLimits.DEFAULT.loadMin()));
         core.keepResultsUpTo(ResultLimits.of(config).bytes());
         return core;
+    }
+
+    /// At cluster version 5, every replica runs the handlers of entities, and `send` fails there.
+    /// Such a handler would undo writes that other nodes, or this one before, have applied.
+    void requireFormerHandlers(StateMachineFactory factory) {
+        if (factory instanceof EntityHost host
+                && decision instanceof StartDecision.Restart(ClusterCatalog catalog)
+                && ClusterFeature.ENTITIES.isIn(catalog.clusterVersion())
+                && !ClusterFeature.OUTBOX.isIn(catalog.clusterVersion())) {
+            Optional<String> sender = HandlerCode.senderIn(host.types().values());
+            if (sender.isPresent()) {
+                throw new StartRefused(
+                        "%s sends messages or starts tasks, but this node last ran at cluster version 5, where handlers must not change. Start it with this release and your earlier handlers, and deploy this program once `quorate upgrade status` shows version 6"
+                                .formatted(sender.get()));
+            }
+        }
     }
 
     /// Every replica applies the commands of services, and a restart may change how. So a clean

@@ -1,0 +1,74 @@
+package dev.quorate.entities;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityHandle;
+import dev.quorate.entity.HandlerCode;
+import dev.quorate.message.Write;
+import dev.quorate.node.Quorate;
+import dev.quorate.node.Unique;
+import dev.quorate.node.directory.ClusterCatalog;
+import dev.quorate.node.directory.NodeDirectory;
+import dev.quorate.node.directory.StartRefused;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A program that sends cannot have the handlers that wrote a log of cluster version 5.
+class SendingUpgradeTest {
+    private static final Entity<Long> SENDING =
+            Entity.of("account", 0L)
+                    .onWrite(Pay.class, (account, pay) -> Audit.report(account, pay));
+
+    record Pay() implements Write<Long> {}
+
+    private static final class Audit {
+        static Long report(EntityHandle<Long> account, Pay pay) {
+            account.send("account", "audit", pay);
+            return 0L;
+        }
+    }
+
+    @Test
+    void aSendIsFoundInAClassThatAHandlerOrTimerUses() {
+        Entity<Long> timed =
+                Entity.of("account", 0L).onTimer(account -> Audit.report(account, new Pay()));
+
+        assertThat(HandlerCode.senderIn(List.of(SENDING.type()))).contains(Audit.class.getName());
+        assertThat(HandlerCode.senderIn(List.of(timed.type()))).contains(Audit.class.getName());
+        assertThat(HandlerCode.senderIn(List.of(Unique.of("mail").entity().type()))).isEmpty();
+    }
+
+    @Test
+    @Tag("full")
+    void suchAProgramStartsOnlyAfterTheUpgrade(@TempDir Path directory) throws IOException {
+        Quorate.startSingle(directory, Entities.of(SENDING)).close();
+        setVersion(directory, 5);
+
+        assertThatThrownBy(() -> Quorate.startSingle(directory, Entities.of(SENDING)).close())
+                .isInstanceOf(StartRefused.class)
+                .hasMessageContainingAll("Audit", "cluster version 5", "quorate upgrade");
+
+        Quorate.startSingle(directory, Entities.of(Unique.of("mail").entity())).close();
+        setVersion(directory, 6);
+        Quorate.startSingle(directory, Entities.of(SENDING)).close();
+    }
+
+    private static void setVersion(Path directory, int version) throws IOException {
+        Path file = new NodeDirectory(directory).catalog();
+        ClusterCatalog old = ClusterCatalog.load(file);
+        new ClusterCatalog(
+                        old.cluster(),
+                        old.self(),
+                        old.bootEpoch(),
+                        old.peers(),
+                        old.founding(),
+                        version)
+                .save(file);
+    }
+}

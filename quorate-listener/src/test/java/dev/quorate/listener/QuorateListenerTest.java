@@ -3,6 +3,7 @@ package dev.quorate.listener;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.node.Founders;
 import dev.quorate.node.Json;
@@ -17,6 +18,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node with services, and without the store, serves clients as its settings demand.
 class QuorateListenerTest {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Service<Long, Void, Long> SUM = Json.service("sum", RunningSum::new);
 
     @TempDir private Path directory;
@@ -128,6 +131,45 @@ class QuorateListenerTest {
                     .startsWith("+OK +OK +OK -NOPERM ");
             assertThat(node.settings().get("redis.user.u")).contains("+@quorate");
             assertThat(node.view().nodes().getFirst().client()).isEqualTo(address);
+        }
+    }
+
+    @Test
+    void aNodeWithoutAPasswordFileDemandsThePasswordOfAnother() throws IOException {
+        String setting = "cluster.redis-password";
+        Files.writeString(directory.resolve("password"), "pw\n");
+        String published;
+        try (Quorate node =
+                        start(
+                                freeAddress(),
+                                Map.of(
+                                        "redis.password-file",
+                                        "password",
+                                        "journal.segment",
+                                        "8MiB"));
+                QuorateListener _ = QuorateListener.start(node)) {
+            published =
+                    await().atMost(LIMIT)
+                            .until(() -> node.settings().get(setting), text -> !text.isEmpty());
+            node.settings().set(setting, "");
+            await().atMost(LIMIT).until(() -> node.settings().get(setting).equals(published));
+        }
+        Path file = directory.resolve("quorate.toml");
+        Files.writeString(file, Files.readString(file).replace("password-file", "#"));
+
+        try (Quorate node = Quorate.startSingle(directory, Services.of(SUM));
+                QuorateListener listener = QuorateListener.start(node)) {
+            await("the last node has given up its password")
+                    .atMost(LIMIT)
+                    .until(() -> call(listener, "ACL WHOAMI").contains("default"));
+            node.settings().set(setting, published.replace("n1 ", "n2 "));
+
+            assertThat(call(listener, "Q.INFO")).startsWith("-NOAUTH ");
+            assertThat(call(listener, "AUTH pw", "ACL SETUSER default -ping"))
+                    .isEqualTo("+OK +OK +OK ");
+            assertThat(node.settings().get("redis.user.default"))
+                    .contains("#")
+                    .doesNotContain("nopass");
         }
     }
 

@@ -76,6 +76,11 @@ final class ClusterUsers implements UserStore {
     }
 
     @Override
+    public String sharedPasswordHash() {
+        return SharedPassword.hashIn(settings);
+    }
+
+    @Override
     public String restored() {
         return settings.get(RESTORED);
     }

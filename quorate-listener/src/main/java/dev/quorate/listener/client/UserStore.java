@@ -72,6 +72,11 @@ public interface UserStore {
         return false;
     }
 
+    /// The hash of the password that some node has for the user `default`; empty for none.
+    default String sharedPasswordHash() {
+        return "";
+    }
+
     /// What happens while group 0 cannot confirm the users.
     enum Unconfirmed {
         /// Clients are refused.

@@ -67,8 +67,9 @@ public final class Users {
         Map<String, String> texts = store.users();
         AccessRules open =
                 store.predatesClientCommands() ? AccessRules.EVERYTHING : AccessRules.WITH_QUORATE;
-        if (!texts.equals(stored) || !open.root().equals(unstoredDefault.root())) {
-            unstoredDefault = password.isEmpty() ? open : open.withPassword(password);
+        AccessRules first = guarded(open);
+        if (!texts.equals(stored) || !first.equals(unstoredDefault)) {
+            unstoredDefault = first;
             Map<String, AccessRules> loaded = new TreeMap<>();
             loaded.put(DEFAULT, unstoredDefault);
             texts.forEach((name, rules) -> loaded.put(name, parsed(name, rules)));
@@ -77,6 +78,22 @@ public final class Users {
             revision.incrementAndGet();
         }
         restored = restore;
+    }
+
+    /// These rules with this node's password, or else with that of another node.
+    private AccessRules guarded(AccessRules open) {
+        if (!password.isEmpty()) {
+            return open.withPassword(password);
+        }
+        String hash = store.sharedPasswordHash();
+        return hash.isEmpty()
+                ? open
+                : new AccessRules(
+                        /* isEnabled= */ true,
+                        /* hasNoPassword= */ false,
+                        List.of(hash),
+                        open.root(),
+                        open.selectors());
     }
 
     /// See [UserStore#confirm].

@@ -3,6 +3,7 @@ package dev.quorate.listener.server;
 import dev.quorate.listener.client.CommandOrder;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.client.SettingStore;
+import dev.quorate.listener.client.SharedPassword;
 import dev.quorate.listener.client.TlsFiles;
 import dev.quorate.listener.client.UserStore;
 import dev.quorate.listener.topology.ListenerRole;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class ListenerSettings {
     private ListenerSettings() {}
 
-    /// The options of a node's listeners, with the users of its cluster.
+    /// The options of a node's listeners, with the users of its cluster. Also publishes its
+    /// [SharedPassword].
     ///
     /// @throws IOException if the password or a file for TLS cannot be used
     public static ListenerOptions options(Quorate quorate) throws IOException {
@@ -51,6 +53,7 @@ public final class ListenerSettings {
                                 config.doors().slowLog().threshold(),
                                 config.doors().slowLog().length());
         TlsFiles tls = tls(config);
+        SharedPassword.publish(quorate, options.password());
         return tls == null ? options : options.withTls(tls);
     }
 

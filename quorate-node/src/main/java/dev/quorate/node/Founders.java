@@ -146,6 +146,7 @@ public final class Founders {
                         IssuerStore.open(founder.directory(), cluster).keep(authority);
                     }
                 }
+                SettingsFile.keepOriginal(founder.directory());
                 SettingsFile.write(founder.directory(), settings(founder));
             }
             // last: a directory with a ticket is complete

@@ -106,7 +106,7 @@ public final class Joiner {
             return false;
         }
         directory.deleteKeys();
-        Files.deleteIfExists(home.resolve(QuorateConfig.FILE));
+        SettingsFile.restoreOriginal(home);
         // last: while the mark exists, an interrupted cancellation can be repeated
         directory.endJoining();
         return true;
@@ -152,6 +152,8 @@ public final class Joiner {
             directory.deleteKeys();
         } else if (!directory.isBlank() || Files.exists(root.resolve(TLS))) {
             throw new StartRefused(root + " already contains a node; nothing was changed");
+        } else {
+            SettingsFile.keepOriginal(root);
         }
         new NodeDirectory(root).create();
         new JoinMark(token.cluster(), token.hash()).save(directory.joining());

@@ -8,6 +8,7 @@ import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Joiner.Joined;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.config.SettingKey;
 import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.KnownPeer;
 import dev.quorate.node.directory.NodeDirectory;
@@ -89,6 +90,24 @@ class JoinerTest {
         assertThat(catalog.peers()).noneMatch(peer -> peer.spkiPin().isEmpty());
         assertThat(QuorateConfig.load(home, Map.of(), Map.of()).links().listen())
                 .isEqualTo("127.0.0.1:1");
+    }
+
+    @Test
+    void theOperatorsSettingsSurviveAJoinAndItsCancellation() throws IOException {
+        String own =
+                "\ufeff# ours\r\n"
+                        + "redis.password-file = 'pä\\ss'\r\n"
+                        + "links.listen = '127.0.0.1:2'\r\n";
+        Path file = Files.writeString(Files.createDirectory(home).resolve(QuorateConfig.FILE), own);
+
+        Joiner.join(plan(token()));
+
+        QuorateConfig config = QuorateConfig.load(home, Map.of(), Map.of());
+        assertThat(config.text(SettingKey.REDIS_PASSWORD_FILE)).isEqualTo("pä\\ss");
+        assertThat(config.links().listen()).isEqualTo("127.0.0.1:1");
+        Files.delete(new NodeDirectory(home).catalog());
+        assertThat(Joiner.cancel(home)).isTrue();
+        assertThat(Files.readString(file)).isEqualTo(own);
     }
 
     @Test

@@ -153,6 +153,7 @@ class RecoveryIT {
                 ReportJson.read(
                         run(0, "recover", "--dir", dir, "-o", "json"), RecoveryDocument.class);
         assertThat(found.needed()).isTrue();
+        assertThat(run(0, "recover", "--dir", dir)).contains("revoked recently may be valid again");
         assertThat(found.lost()).containsExactly(1L, 2L);
         assertThat(found.groups())
                 .hasSize(GROUPS + 1)

@@ -119,6 +119,14 @@ public final class RecoverCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         boolean isJson = format == JournalCommand.Format.JSON;
         out.print(isJson ? ReportJson.write(document) + "\n" : document.table());
+        if (document.mayLackMetadata()) {
+            print(
+                    isJson,
+                    "Warning: users, passwords, join tokens and keys that were revoked recently may"
+                        + " be valid again. Before clients can reach the nodes, repeat those"
+                        + " changes: see `ACL LIST`, `quorate user list`, `quorate token list` and"
+                        + " `quorate cert show`.");
+        }
         if (apply) {
             if (!recovery.isBegun()) {
                 requireDecided(document);

@@ -148,7 +148,16 @@ public record RecoveryDocument(
                             group.term() + "/" + group.index(),
                             missing(group)));
         }
-        return SecurityTables.table(rows) + (needed ? "\n" + vshardTable() + lockTable() : "");
+        return groups.isEmpty()
+                ? ""
+                : SecurityTables.table(rows) + (needed ? "\n" + vshardTable() + lockTable() : "");
+    }
+
+    /// Whether the latest changes of group 0 may be missing, which include those of users.
+    public boolean mayLackMetadata() {
+        // an interrupted recovery has no findings
+        return groups.stream()
+                .noneMatch(group -> group.id() == 0 && missing(group).equals("nothing"));
     }
 
     private String lockTable() {

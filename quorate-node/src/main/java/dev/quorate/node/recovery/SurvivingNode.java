@@ -28,6 +28,13 @@ final class SurvivingNode {
     SurvivingNode(Path root) {
         config = QuorateConfig.load(root);
         directory = new NodeDirectory(root);
+        if (Files.exists(directory.left())) {
+            throw new RecoveryRefused(
+                    "The node in "
+                            + root
+                            + " was removed from the cluster, and cannot start again: leave its"
+                            + " directory out");
+        }
         catalog = ClusterCatalog.load(directory.catalog());
         if (FileDisk.isInUse(directory.journal())) {
             throw new RecoveryRefused("The node in " + root + " is running: stop it first");

@@ -1,10 +1,12 @@
 package dev.quorate.app.cli;
 
 import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.NodesDocument;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.ProgressBar.Progress;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -31,7 +33,8 @@ public final class LeaveCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "NODE",
             converter = IdConverters.OfNode.class,
-            description = "The node's number (default: the node that responds).")
+            description =
+                    "The node's number (default: the node of --dir, or of the first address).")
     private @Nullable Long node;
 
     @Option(
@@ -54,11 +57,7 @@ public final class LeaveCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Long asked = node;
-        long leaving =
-                asked == null
-                        ? options.first((client, endpoint) -> client.call(endpoint, AdminApi.NODES))
-                                .seenBy()
-                        : asked;
+        long leaving = asked == null ? firstNode() : asked;
         confirmation.require("Remove node %d from the cluster for good?".formatted(leaving));
         Done done =
                 options.first((client, endpoint) ->
@@ -75,6 +74,16 @@ public final class LeaveCommand implements Callable<Integer> {
         Done gone = new Done("Node " + leaving + " has left the cluster.");
         options.print(gone, gone.done() + "\n");
         return 0;
+    }
+
+    /// Never that of a later address, or a healthy node would leave in place of one that is down.
+    private long firstNode() {
+        try (AdminClient client = new AdminClient()) {
+            return client.call(options.endpoints().getFirst(), AdminApi.NODES).seenBy();
+        } catch (IOException | IllegalArgumentException e) {
+            throw new CommandFailure(
+                    e.getMessage() + "\nName the node that should leave: quorate leave NODE.", e);
+        }
     }
 
     private Progress progress(long leaving) {

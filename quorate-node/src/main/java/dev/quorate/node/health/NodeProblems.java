@@ -40,7 +40,17 @@ final class NodeProblems {
         }
         for (NodeInfo node : evidence.metadata().topology().nodes()) {
             NodeId id = node.id();
-            if (evidence.isDown(id)) {
+            if (evidence.isDown(id) && evidence.metadata().isRevoked(id)) {
+                all.add(
+                        Kind.NODE_DOWN
+                                .warning(
+                                        id,
+                                        "Node %d is down for good, because its key is revoked."
+                                                .formatted(id.value()),
+                                        "Run `quorate nodes remove %d`, and join a new node."
+                                                .formatted(id.value()))
+                                .begunAt(evidence.since(Symptoms.Kind.UNREACHABLE, id.value())));
+            } else if (evidence.isDown(id)) {
                 all.add(
                         Kind.NODE_DOWN
                                 .warning(

@@ -128,13 +128,16 @@ public final class AdmissionPolicy {
         }
         // group 0 rejects the entry if another node got this id first, perhaps with the same name
         NodeId next = new NodeId(view.topology().nextNodeId());
-        MetadataEntry join = new TopologyChange.Join(inquiry.claim().node(next));
         for (NodeInfo member : view.topology().nodes()) {
             if (member.linksAddress().equals(inquiry.name()) && !view.isRevoked(member.id())) {
-                return replace(view, member, join);
+                return replace(
+                        view,
+                        member,
+                        new TopologyChange.Join(inquiry.claim().succeeding(member).node(next)));
             }
         }
-        return new Register(join, /* replaced= */ null);
+        return new Register(
+                new TopologyChange.Join(inquiry.claim().node(next)), /* replaced= */ null);
     }
 
     private Verdict replace(MetadataView view, NodeInfo member, MetadataEntry join) {

@@ -9,6 +9,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// The data that a new node sends when it presents a join token or the cluster's secret.
 ///
@@ -38,6 +39,16 @@ public record Claim(
                 ? "an observer can join once the upgrade of the cluster is finalized: older nodes"
                         + " would let it vote"
                 : "";
+    }
+
+    /// The same with the labels of the member that it replaces, such as its zone. Its role is its
+    /// own, and it is not drained.
+    Claim succeeding(NodeInfo member) {
+        SortedMap<String, String> all = new TreeMap<>(member.labels());
+        all.remove(NodeInfo.VOTER);
+        all.remove(NodeInfo.LEADER);
+        all.putAll(labels);
+        return new Claim(tokenHash, spkiSha256, links, client, addresses, all, wire);
     }
 
     /// The new node's record in group 0.

@@ -49,6 +49,24 @@ class AdmissionPolicyTest {
     }
 
     @Test
+    void aReplacementKeepsTheLabelsOfItsMachineButIsNotDrained() {
+        NodeId old = new NodeId(2);
+        metadata.apply(
+                new TopologyChange.ChangeLabels(
+                        old, new TreeMap<>(Map.of("zone", "b", NodeInfo.LEADER, NodeInfo.NO))));
+        policy.observe(metadata.view(), node -> !node.equals(old), 0);
+        policy.observe(metadata.view(), node -> !node.equals(old), 1);
+
+        metadata.apply(
+                ((AdmissionPolicy.Register)
+                                policy.decide(metadata.view(), inquiry(9, "host2:1", Map.of())))
+                        .entry());
+
+        assertThat(metadata.view().topology().nodes().getLast().labels())
+                .isEqualTo(Map.of("zone", "b"));
+    }
+
+    @Test
     void anObserverWaitsForTheUpgradeOfTheCluster() {
         Inquiry observer = inquiry(9, "host9:1", Map.of(NodeInfo.VOTER, NodeInfo.NO));
 

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -47,7 +48,7 @@ public final class Membership {
     private static final Duration APPLIED_WAIT = Duration.ofSeconds(5);
     private static final int NAMED_MAX = 5;
 
-    /// Its version changes with the labels of any node.
+    /// Its version changes with the labels of any node, and when one begins to leave.
     private static final RegistryKey LABELS = new RegistryKey("labels", "nodes", "");
 
     private final GroupZero groupZero;
@@ -114,13 +115,16 @@ public final class Membership {
     ///
     /// @throws MembershipRefused if the node cannot leave; the message gives the reason
     public void leave(NodeId node) {
-        MetadataView view = current(node + " was not asked to leave");
-        NodeInfo known = known(view, node);
-        if (known.state() == NodeState.DRAINING || known.state() == NodeState.DECOMMISSIONED) {
-            return;
-        }
-        refuseIf(NodeSteps.blockers(view, node, lost(node)), node + " cannot leave");
-        commit(new TopologyChange.StartDecommission(node), node + " was not asked to leave");
+        String otherwise = node + " was not asked to leave";
+        MetadataView view;
+        do {
+            view = current(otherwise);
+            NodeState state = known(view, node).state();
+            if (state == NodeState.DRAINING || state == NodeState.DECOMMISSIONED) {
+                return;
+            }
+            refuseIf(NodeSteps.blockers(view, node, lost(node)), node + " cannot leave");
+        } while (!commitOn(view, new TopologyChange.StartDecommission(node), otherwise));
     }
 
     /// Cancels [#leave], and the moves away from the node that can still be undone.
@@ -176,33 +180,49 @@ public final class Membership {
             throw new MembershipRefused(
                     unchanged + ": the label voter follows from cluster.role when a node joins.");
         }
+        return label(node, changes, unchanged, _ -> {});
+    }
+
+    /// @param check throws if the view does not allow the change
+    private SortedMap<String, String> label(
+            NodeId node,
+            Map<String, String> changes,
+            String otherwise,
+            Consumer<MetadataView> check) {
         while (true) {
-            MetadataView view = current(unchanged);
+            MetadataView view = current(otherwise);
             SortedMap<String, String> labels = new TreeMap<>(known(view, node).labels());
+            check.accept(view);
             labels.putAll(changes);
             labels.values().removeIf(String::isEmpty);
-            MetadataEntry change = new TopologyChange.ChangeLabels(node, labels);
-            // the entry replaces all labels, so without a condition it could revert another change
-            MetadataEntry guarded =
-                    new MetadataEntry.Batch(
-                            List.of(
-                                    new RegistryChange.Put(
-                                            LABELS,
-                                            Bytes.EMPTY,
-                                            /* owner= */ null,
-                                            labelsVersion(view)),
-                                    change));
-            Outcome outcome =
-                    groupZero.propose(
-                            ClusterFeature.GUARDED_SETTINGS.isIn(view.version())
-                                    ? guarded
-                                    : change);
-            if (!(outcome instanceof Outcome.Rejected)
-                    || labelsVersion(current(unchanged)) == labelsVersion(view)) {
-                requireApplied(outcome, unchanged);
+            if (commitOn(view, new TopologyChange.ChangeLabels(node, labels), otherwise)) {
                 return labels;
             }
         }
+    }
+
+    /// Commits a change that was decided on a view.
+    ///
+    /// @return false if another such change has come first, so that it must be decided again
+    private boolean commitOn(MetadataView view, MetadataEntry change, String otherwise) {
+        MetadataEntry guarded =
+                new MetadataEntry.Batch(
+                        List.of(
+                                new RegistryChange.Put(
+                                        LABELS,
+                                        Bytes.EMPTY,
+                                        /* owner= */ null,
+                                        labelsVersion(view)),
+                                change));
+        Outcome outcome =
+                groupZero.propose(
+                        ClusterFeature.GUARDED_SETTINGS.isIn(view.version()) ? guarded : change);
+        if (outcome instanceof Outcome.Rejected
+                && labelsVersion(current(otherwise)) != labelsVersion(view)) {
+            return false;
+        }
+        requireApplied(outcome, otherwise);
+        return true;
     }
 
     private static long labelsVersion(MetadataView view) {
@@ -229,8 +249,15 @@ public final class Membership {
     ///
     /// @throws MembershipRefused if only this node can lead some group, or placement is paused
     public void drain(NodeId node) {
-        MetadataView view = current(node + " was not drained");
-        known(view, node);
+        var _ =
+                label(
+                        node,
+                        Map.of(NodeInfo.LEADER, NodeInfo.NO),
+                        node + " was not drained",
+                        view -> requireDrainable(view, node));
+    }
+
+    private void requireDrainable(MetadataView view, NodeId node) {
         if (Placement.PAUSED.equals(view.settings().get(ClusterSettings.PLACEMENT))) {
             throw new MembershipRefused(
                     node
@@ -244,7 +271,6 @@ public final class Membership {
                             + " this. Upgrade them first.");
         }
         refuseIf(NodeSteps.drainBlockers(view, node, lost(node)), node + " was not drained");
-        label(node, Map.of(NodeInfo.LEADER, NodeInfo.NO));
     }
 
     /// Ends [#drain]: the node gets its share of the leaderships again.

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -113,6 +114,27 @@ class QuorateBuilderTest {
 
         assertThatThrownBy(() -> begin(node(0, 2)).await(LIMIT))
                 .hasMessageContaining("has the key of a node, but not its data");
+    }
+
+    @Test
+    @Tag("full")
+    void ofTwoDrainsAtOnceOneLeavesALeader() {
+        PendingNode first = begin(node(0, 2));
+        List<Quorate> both = List.of(begin(node(1, 2)).await(LIMIT), first.await(LIMIT));
+        for (int round = 0; round < 10; round++) {
+            List<CompletableFuture<Boolean>> drains =
+                    both.stream()
+                            .map(one ->
+                                    CompletableFuture.runAsync(
+                                                    () -> one.membership().drain(one.view().self()),
+                                                    Thread::startVirtualThread)
+                                            .handle((_, refusal) -> refusal == null))
+                            .toList();
+
+            assertThat(drains.stream().map(CompletableFuture::join))
+                    .containsExactlyInAnyOrder(true, false);
+            both.forEach(one -> one.membership().endDrain(one.view().self()));
+        }
     }
 
     @Test

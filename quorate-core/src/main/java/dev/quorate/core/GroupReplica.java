@@ -54,6 +54,7 @@ final class GroupReplica {
     private boolean tickProposed;
     private Tick lastTick = Tick.TIME;
     private boolean led;
+    private boolean wasOpened;
 
     private @Nullable String halted;
     private @Nullable String applyStopped;
@@ -139,6 +140,19 @@ final class GroupReplica {
         if (evaluations != null && works()) {
             evaluations.evaluated(done);
         }
+    }
+
+    /// Whether it is known if the state machine has an evaluator. Until then a message could enter
+    /// the log in the place of its effect (rule E1).
+    boolean wasOpened() {
+        return wasOpened;
+    }
+
+    private void firstOpened() {
+        if (!wasOpened && raft.isLeader()) {
+            requests.leaderKnown(id());
+        }
+        wasOpened = true;
     }
 
     /// Whether the state machine has an evaluator, and has not applied a marker.
@@ -296,6 +310,7 @@ final class GroupReplica {
     void step(RaftInput input) {
         if (input instanceof RaftInput.Opened(long durableApplied)) {
             lane.opened();
+            firstOpened();
             // it was reopened during a call, whose results are lost
             markUnknown(durableApplied, "its state machine was reopened and may include the write");
         }
@@ -497,6 +512,7 @@ final class GroupReplica {
     /// Handles a restored snapshot.
     void restored(SnapshotMeta meta) {
         lane.restored();
+        firstOpened();
         applyStopped = null;
         suspendedAt = null;
         if (!works()) {

@@ -384,12 +384,24 @@ final class Request {
                     + group()
                     + " has not compared its clock with another node's yet";
         }
+        if (awaitsMachine(here)) {
+            return "the state machine of " + group() + " is being opened";
+        }
         if (leader != null && (here == null || !here.raft().isLeader())) {
             return leader + ", which leads " + group() + ", cannot be reached from here";
         }
         return (leader == null ? "no leader is known for " : "another leader is elected for ")
                 + group()
                 + (here == null || here.applyStopped() == null ? "" : "; " + here.whyStopped());
+    }
+
+    /// See [GroupReplica#wasOpened]. The steps of transactions are refused instead.
+    boolean awaitsMachine(@Nullable GroupReplica here) {
+        return here != null
+                && !here.wasOpened()
+                && here.raft().isLeader()
+                && kind().isWrite()
+                && transaction() == null;
     }
 
     /// Whether the leader would date it before it was sent (rule R14). The only replica of a group

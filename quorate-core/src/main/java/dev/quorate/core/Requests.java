@@ -220,7 +220,9 @@ final class Requests {
                             group.id(), LogPosition.ZERO, 0, Outcome.Served.LOCAL, status));
         } else if (request.kind() == Kind.READ) {
             group.read(request);
-        } else if (!group.raft().takesProposals() || request.awaitsClock(group, turn)) {
+        } else if (!group.raft().takesProposals()
+                || request.awaitsClock(group, turn)
+                || request.awaitsMachine(group)) {
             request.parked(turn.now().nanos());
         } else {
             String shortage =
@@ -553,7 +555,9 @@ final class Requests {
         switch (request.stage()) {
             case BATCHED -> {} // it starts within milliseconds
             case PARKED -> {
-                if (late || now - request.parkedSinceNanos() >= limits.leaderWaitNanos()) {
+                if (!late && request.awaitsMachine(directory.hosted(request.group()))) {
+                    request.parked(now); // this is no wait for a leader
+                } else if (late || now - request.parkedSinceNanos() >= limits.leaderWaitNanos()) {
                     refuse(request, Code.NO_LEADER, Retry.LATER, null, parkedReason(request));
                 }
             }

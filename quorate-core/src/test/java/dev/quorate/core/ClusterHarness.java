@@ -50,6 +50,7 @@ final class ClusterHarness {
     private long boots;
     private @Nullable List<Runnable> held;
     private @Nullable List<Runnable> heldEntries;
+    private @Nullable List<Runnable> heldLanes;
     private final List<CoordinatorEffect> transactionSteps = new ArrayList<>();
     private final List<Long> forwardedIds = new ArrayList<>();
     private final List<Trace.InvariantBroken> halts = new ArrayList<>();
@@ -336,6 +337,16 @@ final class ClusterHarness {
         heldEntries = new ArrayList<>();
     }
 
+    /// State machines do nothing, and are not even opened, until [#releaseLanes].
+    void holdLanes() {
+        heldLanes = new ArrayList<>();
+    }
+
+    void releaseLanes() {
+        heldLanes.forEach(Runnable::run);
+        heldLanes = null;
+    }
+
     void releaseEntries() {
         heldEntries.forEach(Runnable::run);
         heldEntries = null;
@@ -504,6 +515,8 @@ final class ClusterHarness {
                     held.add(() -> node.execute(now(), query));
             case NodeEffect.Apply apply when heldEntries != null ->
                     heldEntries.add(() -> node.execute(now(), apply));
+            case NodeEffect.ForStateMachine work when heldLanes != null ->
+                    heldLanes.add(() -> node.execute(now(), work));
             case NodeEffect.ForStateMachine work -> node.execute(now(), work);
             case NodeEffect.ForMetadata work -> node.execute(now(), work);
             case NodeEffect.Send(NodeId to, PeerMessage message) -> {

@@ -31,6 +31,28 @@ class RequestsTest {
         return cluster.nodes().stream().filter(other -> !other.equals(node)).toList();
     }
 
+    /// Only the open machine tells whether a write is a message, which must become an effect (rule
+    /// E1).
+    @Test
+    void aLeaderAppendsNoWriteBeforeItsMachineIsOpen() {
+        cluster.holdLanes();
+        cluster.runUntilLed();
+        cluster.runMillis(500);
+        NodeId leader = cluster.nodeWithRole(G1, RoleName.LEADER);
+
+        Outcome early = cluster.write(leader, G1, "early", Reach.FORWARD);
+        cluster.submit(leader, G1, "waiting", Reach.FORWARD);
+        cluster.runMillis(1_000); // longer than a request waits for a leader
+        cluster.releaseLanes();
+        cluster.runMillis(100);
+
+        assertThat(early)
+                .isInstanceOf(Outcome.Rejected.class)
+                .asString()
+                .contains("is being opened");
+        assertThat(cluster.applied(leader, G1)).containsExactly("waiting");
+    }
+
     @Test
     void aLeaseReadFailsIfTheLeaseEndsMeanwhile() {
         // given a leader with a lease whose state machine is slow to answer

@@ -6,7 +6,9 @@ import dev.quorate.client.QuorateClient;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import org.springframework.beans.factory.ObjectProvider;
@@ -51,8 +53,10 @@ public class QuorateClientAutoConfiguration {
             ObjectProvider<MessageCodec> codec) {
         QuorateClient.Builder builder =
                 QuorateClient.builder(properties.addresses().toArray(String[]::new));
-        Optional.ofNullable(properties.password())
-                .ifPresent(password -> builder.user(properties.user(), password));
+        // a user without a password must not get the rights of the default user
+        if (properties.password() != null || !List.of("", "default").contains(properties.user())) {
+            builder.user(properties.user(), Objects.requireNonNullElse(properties.password(), ""));
+        }
         Optional.ofNullable(properties.sslBundle())
                 .ifPresent(name ->
                         builder.tls(bundles.getObject().getBundle(name).createSslContext()));

@@ -6,8 +6,6 @@ import dev.quorate.api.StateMachineFactory;
 import dev.quorate.entities.DeclaredTable;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
-import dev.quorate.entity.TaskHandler;
-import dev.quorate.entity.Tasks;
 import dev.quorate.listener.QuorateListener;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.node.PendingNode;
@@ -31,22 +29,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportSelector;
-import org.springframework.core.ResolvableType;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.util.ClassUtils;
 
@@ -132,41 +127,9 @@ public class QuorateNodeAutoConfiguration {
         }
     }
 
-    /// Registers the beans that are [TaskHandler]s or [Tasks]. That follows the creation of all
-    /// beans, so they may depend on the node.
-    @Bean
-    SmartInitializingSingleton quorateTasks(Quorate node, ConfigurableListableBeanFactory beans) {
-        return () -> {
-            Tasks all = beans.getBeanProvider(Tasks.class).stream().reduce(Tasks.of(), Tasks::and);
-            for (String name : beans.getBeanNamesForType(TaskHandler.class)) {
-                all = withHandler(all, name, beans);
-            }
-            if (!all.byName().isEmpty()) {
-                node.register(all);
-            }
-        };
-    }
-
-    @SuppressWarnings("unchecked") // the class is the handler's type argument
-    private static Tasks withHandler(
-            Tasks tasks, String name, ConfigurableListableBeanFactory beans) {
-        TaskHandler<Object> handler = beans.getBean(name, TaskHandler.class);
-        Class<?> type = taskOf(ResolvableType.forClass(AopUtils.getTargetClass(handler)));
-        if (type == null && beans.containsBeanDefinition(name)) {
-            type = taskOf(beans.getMergedBeanDefinition(name).getResolvableType());
-        }
-        if (type == null) {
-            throw new IllegalStateException(
-                    "the bean "
-                            + name
-                            + " does not name its task: declare it as TaskHandler<YourTask>");
-        }
-        return tasks.on(type, handler);
-    }
-
-    private static @Nullable Class<?> taskOf(ResolvableType handler) {
-        Class<?> type = handler.as(TaskHandler.class).resolveGeneric(0);
-        return Object.class.equals(type) ? null : type;
+    @Bean(TaskBeans.NAME)
+    TaskBeans quorateTasks(Quorate node, ConfigurableApplicationContext context) {
+        return new TaskBeans(node, context);
     }
 
     /// The node closes it.
@@ -175,7 +138,9 @@ public class QuorateNodeAutoConfiguration {
         return node.coordination();
     }
 
+    /// No bean needs it, so lazy initialization would never open the ports.
     @Bean
+    @Lazy(false)
     NodePorts quoratePorts(Quorate node) throws IOException {
         NodePorts ports = new NodePorts(node, new ArrayDeque<>());
         QuorateConfig.Doors addresses = node.config().doors();

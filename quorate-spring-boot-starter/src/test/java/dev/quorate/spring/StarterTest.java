@@ -52,6 +52,7 @@ import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
@@ -276,6 +277,82 @@ class StarterTest {
         return registry.get(name).meters().stream()
                 .mapToDouble(meter -> meter.measure().iterator().next().getValue())
                 .sum();
+    }
+
+    /// A resource of a task that runs until it is interrupted.
+    static final class Pool implements AutoCloseable {
+        final CompletableFuture<Thread> user = new CompletableFuture<>();
+        final CompletableFuture<Boolean> wasUserStopped = new CompletableFuture<>();
+
+        @Override
+        public void close() {
+            wasUserStopped.complete(user.isDone() && user.join().isInterrupted());
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @Import(Application.class)
+    static class WithPool {
+        @Bean
+        Entity<Long> counter() {
+            return new WithEntity().counter();
+        }
+
+        @Bean
+        Pool pool(Quorate node) {
+            return new Pool();
+        }
+
+        @Bean
+        TaskHandler<Single> single(Pool pool) {
+            return (task, input) -> {
+                pool.user.complete(Thread.currentThread());
+                while (!pool.wasUserStopped.isDone()) {
+                    LockSupport.parkNanos(1_000_000);
+                }
+                return null;
+            };
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aLazyNodeServesClientsAndEndsItsTasksBeforeTheirBeans() {
+        String address = freeAddress();
+        Pool pool;
+        try (ConfigurableApplicationContext node =
+                        start(
+                                WithPool.class,
+                                "spring.main.lazy-initialization=true",
+                                "quorate.node.directory=" + directory.resolve("lazy"),
+                                "quorate.node.settings.redis.listen=" + address);
+                QuorateClient caller = QuorateClient.builder(address).deadline(LIMIT).connect()) {
+            pool = node.getBean(Pool.class);
+            caller.entity("counter", "a").ask(new AddLater(false));
+            assertThat(pool.user).succeedsWithin(LIMIT);
+        }
+
+        assertThat(pool.wasUserStopped).isCompletedWithValue(true);
+    }
+
+    @Test
+    void aUserWithoutAPasswordIsNotTheDefaultUser() {
+        try (ConfigurableApplicationContext named =
+                start(
+                        Application.class,
+                        "quorate.client.addresses=" + listeners.getFirst(),
+                        "quorate.client.user=shop",
+                        "quorate.client.deadline=2m")) {
+            assertThatThrownBy(() ->
+                            named.getBean(QuorateClient.class)
+                                    .entity("counter", "u")
+                                    .ask(new Add(1)))
+                    .hasMessageContaining("WRONGPASS");
+        }
+        assertThatThrownBy(() ->
+                        QuorateClient.builder("redis://shop:secret@localhost:1").build().close())
+                .hasMessageContaining("host:port")
+                .hasMessageNotContaining("secret");
     }
 
     @Test

@@ -59,7 +59,10 @@ public final class ClientDriver {
     public static InetSocketAddress parse(String address) {
         int colon = address.lastIndexOf(':');
         if (colon < 1 || !address.matches("[^\\s/,@]+:[0-9]{1,5}")) {
-            throw new IllegalArgumentException("an address is host:port, not \"" + address + "\"");
+            throw new IllegalArgumentException(
+                    "an address is host:port, not \""
+                            + address.replaceFirst("(?s).*@", "...@")
+                            + "\"");
         }
         return InetSocketAddress.createUnresolved(
                 address.substring(0, colon).replaceAll("^\\[|]$", ""),

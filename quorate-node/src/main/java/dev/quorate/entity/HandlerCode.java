@@ -32,7 +32,7 @@ public final class HandlerCode {
     private HandlerCode() {}
 
     /// Keeps the application's object, whose class a lambda would hide.
-    private sealed interface Declared {
+    sealed interface Declared {
         Object handler();
     }
 

@@ -95,9 +95,11 @@ class JoinerTest {
     @Test
     void theOperatorsSettingsSurviveAJoinAndItsCancellation() throws IOException {
         String own =
-                "\ufeff# ours\r\n"
-                        + "redis.password-file = 'pä\\ss'\r\n"
-                        + "links.listen = '127.0.0.1:2'\r\n";
+                String.join(
+                        "\r\n",
+                        "\ufeff# ours",
+                        "redis.password-file = 'pä\\ss'",
+                        "links.listen = '127.0.0.1:2'");
         Path file = Files.writeString(Files.createDirectory(home).resolve(QuorateConfig.FILE), own);
 
         Joiner.join(plan(token()));

@@ -67,6 +67,7 @@ final class ApiSurface {
             Set.of(
                     "entity.EntityFormats",
                     "entity.EntityType",
+                    "entity.HandlerCode",
                     "entity.LogTime",
                     "entity.StoredType",
                     "node.EntityClient",

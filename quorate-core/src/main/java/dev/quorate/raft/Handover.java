@@ -10,8 +10,8 @@ package dev.quorate.raft;
 /// campaigning.
 final class Handover {
     private final Progress follower;
-    private final long deadlineNanos;
-    private final long writesNanos;
+    private long deadlineNanos;
+    private long writesNanos;
     private boolean asked;
 
     /// @param follower the future leader
@@ -36,6 +36,14 @@ final class Handover {
     boolean isOver(long nowNanos, long silentNanos) {
         boolean follows = nowNanos - follower.heardNanos() < silentNanos;
         return nowNanos - deadlineNanos >= (follows ? 0 : writesNanos);
+    }
+
+    /// Gives a follower that was just asked the time for its whole campaign, even with a slow disk.
+    /// A stalled leader gains nothing by continuing, and its next entry would make the follower
+    /// lose.
+    void awaitCampaign(long nowNanos, long electionNanos) {
+        deadlineNanos = nowNanos + Math.max(deadlineNanos - nowNanos, electionNanos);
+        writesNanos = Math.max(writesNanos, 4 * electionNanos);
     }
 
     /// Whether to ask the follower to campaign now; true once.

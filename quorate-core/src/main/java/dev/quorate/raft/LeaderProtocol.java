@@ -278,6 +278,9 @@ final class LeaderProtocol {
         replication.flush(now, leader, out);
         Handover handover = leader.handover();
         if (handover != null && handover.mustAsk(log.lastIndex())) {
+            if (replica.stalls().isApplyStalled()) {
+                handover.awaitCampaign(now.nanos(), replica.electionTimer().electionNanos());
+            }
             leader.lease().end();
             out.emit(
                     new RaftEffect.Send(

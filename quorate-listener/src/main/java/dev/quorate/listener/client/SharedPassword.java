@@ -6,6 +6,9 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.types.Bytes;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -14,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /// Publishes the hash of a node's `redis.password-file` in group 0, where nodes without that
 /// setting find it. Otherwise one forgotten setting would open the whole cluster. Thread-safe.
 ///
-/// The value names its writer, who removes it after a start without the file. Any node that still
-/// has the file then writes it again.
+/// The value lists the nodes with such a file, as in `n1,n3 HASH`. It is removed only when the last
+/// of them starts without one, so that no node is open meanwhile.
 public final class SharedPassword {
     private static final Logger LOG = LoggerFactory.getLogger(SharedPassword.class);
     private static final String SETTING = "cluster.redis-password";
@@ -23,7 +26,7 @@ public final class SharedPassword {
 
     private final Quorate node;
     private final SharedSettings settings;
-    private final String writer;
+    private final String self;
     private final String hash;
     private final ReentrantLock writing = new ReentrantLock();
     private boolean hasWritten;
@@ -31,7 +34,7 @@ public final class SharedPassword {
     private SharedPassword(Quorate node, Bytes password) {
         this.node = node;
         settings = node.settings();
-        writer = node.view().self() + " ";
+        self = node.view().self().toString();
         hash =
                 password.isEmpty()
                         ? ""
@@ -49,8 +52,33 @@ public final class SharedPassword {
 
     /// The published hash; empty for none.
     static String hashIn(SharedSettings settings) {
-        String value = settings.get(SETTING);
+        return hashIn(settings.get(SETTING));
+    }
+
+    private static String hashIn(String value) {
         return value.substring(value.indexOf(' ') + 1);
+    }
+
+    private static List<String> holdersIn(String value) {
+        int end = value.indexOf(' ');
+        return end < 0 ? List.of() : List.of(value.substring(0, end).split(",", -1));
+    }
+
+    /// The value after a node's start. Pure. Only a node with a password drops former members, so
+    /// replacing all nodes does not open the cluster.
+    ///
+    /// @param hash of the node's password; empty for none
+    static String next(String value, String self, String hash, List<String> members) {
+        Set<String> holders = new TreeSet<>(holdersIn(value));
+        if (!hash.isEmpty()) {
+            holders.retainAll(members);
+            holders.add(self);
+            return String.join(",", holders) + " " + hash;
+        }
+        if (!holders.remove(self)) {
+            return value;
+        }
+        return holders.isEmpty() ? "" : String.join(",", holders) + " " + hashIn(value);
     }
 
     private void updateLater() {
@@ -67,14 +95,16 @@ public final class SharedPassword {
         writing.lock();
         try {
             String value = settings.get(SETTING);
-            if (hash.isEmpty()) {
-                return !value.startsWith(writer) || settings.replace(SETTING, value, "");
+            if (hasWritten && holdersIn(value).contains(self) != hash.isEmpty()) {
+                return true;
             }
-            if (!hasWritten || value.isEmpty()) {
-                settings.set(SETTING, writer + hash);
-                hasWritten = true;
-            }
-            return true;
+            List<String> members =
+                    node.view().nodes().stream().map(one -> one.id().toString()).toList();
+            String next = next(value, self, hash, members);
+            hasWritten =
+                    (hash.isEmpty() && next.equals(value))
+                            || settings.replace(SETTING, value, next);
+            return hasWritten;
         } catch (RejectedException | UnknownException failure) {
             LOG.debug("Password of the default user not published yet: {}", failure.getMessage());
             return false;

@@ -293,7 +293,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private static String cause(Throwable failure) {
         return failure instanceof UnknownCommand
                 ? "this build does not support the next command in the log; start the node with a"
-                        + " newer version: "
+                        + " version that does: "
                         + failure.getMessage()
                 : UserCode.describe(failure);
     }

@@ -12,6 +12,7 @@ import dev.quorate.boundary.UserCode;
 import dev.quorate.entities.machine.EntityMachine;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityException.Kind;
+import dev.quorate.entity.EntityHandle;
 import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.Sorted;
 import dev.quorate.entity.wire.EntityRequest;
@@ -50,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -236,6 +238,31 @@ class EntityMachineTest {
         assertThatThrownBy(() -> apply(Bytes.EMPTY))
                 .isInstanceOf(UnknownCommand.class)
                 .hasMessageContaining("timer");
+    }
+
+    /// A failure as its result would undo a write that the former handler has applied.
+    @Test
+    void aLoggedCallThatSendsStopsTheReplicaEvenIfTheHandlerCatchesThat() {
+        for (Consumer<EntityHandle<Boolean>> sending :
+                List.<Consumer<EntityHandle<Boolean>>>of(
+                        one -> one.send("t", "b", new Touch(0)), one -> one.start(new Old(0)))) {
+            run(ALARM);
+            write("a", new Touch(0), null);
+            run(
+                    Entity.of("t", false)
+                            .onTimer(sending)
+                            .onWrite(
+                                    Touch.class,
+                                    (one, _) ->
+                                            catchThrowable(() -> sending.accept(one)) == null
+                                                    ? 0L
+                                                    : 1L));
+
+            assertThatThrownBy(() -> write("c", new Touch(0), null))
+                    .isInstanceOf(UnknownCommand.class)
+                    .hasMessageContaining("cluster version 6");
+            assertThatThrownBy(() -> apply(Bytes.EMPTY)).isInstanceOf(UnknownCommand.class);
+        }
     }
 
     @Test

@@ -12,9 +12,14 @@ import dev.quorate.node.Unique;
 import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
+import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +47,49 @@ class SendingUpgradeTest {
         assertThat(HandlerCode.senderIn(List.of(SENDING.type()))).contains(Audit.class.getName());
         assertThat(HandlerCode.senderIn(List.of(timed.type()))).contains(Audit.class.getName());
         assertThat(HandlerCode.senderIn(List.of(Unique.of("mail").entity().type()))).isEmpty();
+    }
+
+    @Test
+    void aSendIsFoundInAnotherJar(@TempDir Path directory)
+            throws IOException, ReflectiveOperationException {
+        URL[] jars = {
+            compile(
+                    directory,
+                    "Library",
+                    "{ static void use(EntityHandle<Long> handle) { handle.start(1); } }"),
+            compile(
+                    directory,
+                    "Program",
+                    "{ public static Object type = Entity.of(\"t\", 0L).onTimer(Library::use); }")
+        };
+        try (URLClassLoader loader = new URLClassLoader(jars, getClass().getClassLoader())) {
+            Entity<?> entity = (Entity<?>) loader.loadClass("Program").getField("type").get(null);
+
+            assertThat(HandlerCode.senderIn(List.of(entity.type()))).contains("Library");
+        }
+    }
+
+    private static URL compile(Path directory, String name, String body) throws IOException {
+        Path classes = Files.createDirectory(directory.resolve(name));
+        Path source =
+                Files.writeString(
+                        directory.resolve(name + ".java"),
+                        "import dev.quorate.entity.*; public class " + name + body);
+        String path =
+                String.join(
+                        File.pathSeparator,
+                        System.getProperty("java.class.path"),
+                        System.getProperty("jdk.module.path", ""),
+                        directory.resolve("Library").toString());
+        String[] arguments = {
+            "-proc:none", "-cp", path, "-d", classes.toString(), source.toString()
+        };
+        assertThat(
+                        ToolProvider.findFirst("javac")
+                                .orElseThrow()
+                                .run(System.out, System.err, arguments))
+                .isZero();
+        return classes.toUri().toURL();
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.classfile.constantpool.InterfaceMethodRefEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.constantpool.PoolEntry;
 import java.net.URL;
 import java.util.ArrayDeque;
@@ -56,7 +57,8 @@ public final class HandlerCode {
     }
 
     /// The name of a class that sends messages or starts tasks: one that declares a handler, or
-    /// that such a class refers to, directly or not, within its jar.
+    /// that such a class refers to, directly or not. In other jars, only classes that are passed a
+    /// handle are read. A call that this misses stops its replica instead (rule K8).
     public static Optional<String> senderIn(Collection<EntityType> types) {
         return types.stream()
                 .flatMap(type ->
@@ -75,7 +77,8 @@ public final class HandlerCode {
         String first = fileOf(root);
         String jar = jarOf(root, first);
         ArrayDeque<String> open = new ArrayDeque<>(List.of(first));
-        Set<String> seen = new HashSet<>(List.of(first, HANDLE));
+        Set<String> queued = new HashSet<>(List.of(first, HANDLE));
+        Set<String> seen = new HashSet<>();
         while (!open.isEmpty()) {
             String name = open.remove();
             for (PoolEntry entry : constantsOf(root, name)) {
@@ -87,8 +90,14 @@ public final class HandlerCode {
                 if (entry instanceof ClassEntry used
                         && seen.size() < CLASSES_MAX
                         && seen.add(used.asInternalName())
-                        && jar.equals(jarOf(root, used.asInternalName()))) {
+                        && jar.equals(jarOf(root, used.asInternalName()))
+                        && queued.add(used.asInternalName())) {
                     open.add(used.asInternalName());
+                }
+                if (entry instanceof MemberRefEntry member
+                        && member.type().stringValue().contains(HANDLE)
+                        && queued.add(member.owner().asInternalName())) {
+                    open.add(member.owner().asInternalName());
                 }
             }
         }

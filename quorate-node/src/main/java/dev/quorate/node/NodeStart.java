@@ -173,8 +173,8 @@ final class NodeStart {
         return core;
     }
 
-    /// At cluster version 5, every replica runs the handlers of entities, and `send` fails there.
-    /// Such a handler would undo writes that other nodes, or this one before, have applied.
+    /// At cluster version 5, every replica runs the handlers of entities, and stops at a `send`. A
+    /// refusal now ends the rollout before it has reached a majority.
     void requireFormerHandlers(StateMachineFactory factory) {
         if (factory instanceof EntityHost host
                 && decision instanceof StartDecision.Restart(ClusterCatalog catalog)

@@ -1,5 +1,6 @@
 package dev.quorate.entities.machine;
 
+import dev.quorate.api.UnknownCommand;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityException.Kind;
 import dev.quorate.entity.EntityLimits;
@@ -128,6 +129,13 @@ final class CallGuard {
         return new EntityException(
                 Kind.TOO_LARGE,
                 "one call of " + type + " " + what + ": divide the work among several messages");
+    }
+
+    /// Ends the call without a result, also if the handler catches this.
+    UnknownCommand unsupported(String what) {
+        UnknownCommand unsupported = new UnknownCommand("a handler of " + type + " " + what);
+        fatal = unsupported;
+        return unsupported;
     }
 
     long usedBytes() {

@@ -1,6 +1,5 @@
 package dev.quorate.entities.machine;
 
-import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.wire.EntityRequest;
@@ -55,7 +54,7 @@ final class Outgoing {
     }
 
     void send(String type, String key, Write<?> message, CallGuard guard) {
-        requireFeature();
+        requireFeature(guard);
         EntityRequest.Call call =
                 EntityRequest.Call.of(
                         EntityCall.hosted(handlers.types(), type), key, message, null);
@@ -66,7 +65,7 @@ final class Outgoing {
     }
 
     String start(EntityType sender, Object task, CallGuard guard) {
-        requireFeature();
+        requireFeature(guard);
         HandlerContext node = handlers.context().get();
         String id = uuid(node.randomId(), node.randomId());
         Class<?> type = handlers.tasks().classOf(task);
@@ -84,12 +83,14 @@ final class Outgoing {
         return new UUID((high & ~0xf000L) | 0x4000L, (low >>> 1) | Long.MIN_VALUE).toString();
     }
 
-    private void requireFeature() {
+    /// Not a result of the call: the former handler, which others may have run, did not fail (K8).
+    private void requireFeature(CallGuard guard) {
         if (place == Handlers.Place.LOG
                 || (place == Handlers.Place.COPY && !handlers.context().get().hasEffects())) {
-            throw new EntityException(
-                    EntityException.Kind.HANDLER_FAILED,
-                    "messages and tasks need cluster version 6: see `quorate upgrade`");
+            throw guard.unsupported(
+                    "sends a message or starts a task in a call from before cluster version 6."
+                            + " Run handlers that do neither, until the upgrade is finalized and"
+                            + " `quorate health` no longer reports handlers-replayed");
         }
     }
 

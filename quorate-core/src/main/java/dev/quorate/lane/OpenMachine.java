@@ -74,6 +74,7 @@ final class OpenMachine {
     private long appliedBytes;
     private long savedAtBytes;
     private long savedAtMicros;
+    private boolean isSaveDue;
     // batches that the machine could not apply because the disk was full
     private List<Apply> unfinished = List.of();
 
@@ -238,6 +239,15 @@ final class OpenMachine {
     /// a save has ended.
     boolean dirty() {
         return applied.index() > flushed || isFlushing || savedIndex() > reportedDurable;
+    }
+
+    /// Whether a flush is needed to begin a save, although no further entry may come.
+    boolean awaitsSave() {
+        return isSaveDue || hasChangedSinceFailedSave();
+    }
+
+    private boolean hasChangedSinceFailedSave() {
+        return appliedBytes > savedAtBytes && states.hasFailed(group);
     }
 
     private long savedIndex() {
@@ -438,10 +448,11 @@ final class OpenMachine {
 
     private void report(Completions completions) {
         long until = applied.index();
+        boolean isIdle = flushed == until;
         flushed = until;
         long durable = machine.durableApplied();
         if (durable == 0 && until > 0) {
-            saveIfDue();
+            saveIfDue(isIdle);
             durable = savedIndex();
         }
         reportedDurable = durable;
@@ -460,17 +471,17 @@ final class OpenMachine {
 
     /// Saves the state once the entries since the last time are as large as the state: so saving at
     /// most doubles what is written, and a restart applies no more than that again.
-    private void saveIfDue() {
+    private void saveIfDue(boolean isIdle) {
         StateStore.Saved saved = states.saved(group);
         long size = saved == null ? 0 : saved.sizeBytes();
         boolean isDue =
                 appliedBytes - savedAtBytes >= Math.max(SAVE_BYTES_MIN, size)
-                        || (states.hasFailed(group)
-                                && appliedMicros - savedAtMicros >= SAVE_RETRY_MICROS);
+                        || (hasChangedSinceFailedSave()
+                                && (isIdle || appliedMicros - savedAtMicros >= SAVE_RETRY_MICROS));
         // the term of an entry applied before the machine was opened is not known
-        if (isDue
-                && applied.term() > 0
-                && states.begin(group, applied, appliedMicros, checkpoint())) {
+        isSaveDue = isDue && applied.term() > 0;
+        if (isSaveDue && states.begin(group, applied, appliedMicros, checkpoint())) {
+            isSaveDue = false;
             savedAtMicros = appliedMicros;
             savedAtBytes = appliedBytes;
         }

@@ -626,7 +626,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private List<GroupId> dirty() {
         List<GroupId> dirty = new ArrayList<>();
         machines.forEach((group, machine) -> {
-            if (machine.dirty()) {
+            if (machine.dirty() || machine.awaitsSave()) {
                 dirty.add(group);
             }
         });

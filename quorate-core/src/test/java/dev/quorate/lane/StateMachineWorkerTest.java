@@ -153,6 +153,38 @@ class StateMachineWorkerTest {
         assertThat(machine.index).isEqualTo(2);
     }
 
+    private void applyEnoughForASave() {
+        Bytes large = Bytes.wrap(new byte[(int) OpenMachine.SAVE_BYTES_MIN]);
+        process(1, new Open(G1), new Apply(G1, List.of(entry(1, large))));
+        process(2 * SECOND);
+    }
+
+    @Test
+    void aSaveThatIsDueDuringAnotherNeedsNoFurtherEntry() {
+        states.isBusy = true;
+        applyEnoughForASave();
+
+        states.isBusy = false;
+        process(4 * SECOND);
+
+        assertThat(posted).last().isEqualTo(new NodeInput.Flushed(G1, 1));
+    }
+
+    @Test
+    void aFailedSaveIsRetriedAfterTheLastEntryOfAnIdleGroup() {
+        states.fails = true;
+        applyEnoughForASave();
+        process(4 * SECOND);
+        assertThat(states.attempts).as("the same state fails again").isEqualTo(1);
+
+        states.fails = false;
+        process(5 * SECOND, apply(2));
+        process(6 * SECOND);
+        process(8 * SECOND);
+
+        assertThat(posted).last().isEqualTo(new NodeInput.Flushed(G1, 2));
+    }
+
     @Test
     void allMachinesPassTheirChangesOnBeforeTheFirstIsFlushed() {
         GroupId other = new GroupId(2);
@@ -395,6 +427,15 @@ class StateMachineWorkerTest {
     /// Saves at once, in memory.
     private static final class States implements StateStore {
         private @Nullable Saved saved;
+        private boolean isBusy;
+        private boolean fails;
+        private boolean hasFailed;
+        private int attempts;
+
+        @Override
+        public boolean hasFailed(GroupId group) {
+            return hasFailed;
+        }
 
         @Override
         public @Nullable Saved saved(GroupId group) {
@@ -419,8 +460,12 @@ class StateMachineWorkerTest {
         @Override
         public boolean begin(
                 GroupId group, LogPosition at, long stampMicros, StateMachine.Checkpoint state) {
-            replace(group, at, stampMicros, state);
-            return true;
+            attempts++;
+            hasFailed = fails;
+            if (!isBusy && !fails) {
+                replace(group, at, stampMicros, state);
+            }
+            return !isBusy;
         }
 
         @Override

@@ -222,6 +222,27 @@ class OutboxTest {
     }
 
     @Test
+    void anOperatorCanPassTheResultOfADeletedEntityOn() {
+        TestedLog log = new TestedLog(Entities.of(type).inMemory(), 1);
+        script =
+                box -> {
+                    box.start(new Job("a"));
+                    box.delete();
+                };
+        log.evaluate(EntityRequest.Call.of(type.type(), "ada", new Run(), null));
+        log.outbox.finish(log.outbox.tasks().getFirst(), new Note("late"));
+        String id = log.outbox.failing().getFirst().id();
+
+        log.evaluate(
+                new EntityRequest.Outbox(
+                        "box", "ada", id, EntityRequest.Outbox.Action.RETRY, 0, Bytes.EMPTY));
+
+        assertThat(log.outbox.deliverOne()).isTrue();
+        assertThat(log.outbox.failing()).isEmpty();
+        assertThat(log.machine.inspect("box", "ada", log.micros()).get(LOG, 1L)).contains("late");
+    }
+
+    @Test
     void whatCannotBeDeliveredIsRefusedWithItsCall() {
         Map<Consumer<EntityHandle<Long>>, EntityException.Kind> cases =
                 Map.of(

@@ -10,16 +10,21 @@ import dev.quorate.message.Write;
 import dev.quorate.node.Scheduler;
 import dev.quorate.service.Since;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Entities that pass money on by messages and tasks, and count what arrives twice or out of order.
 /// All balances sum up to 0 once the outboxes are empty.
 public final class Purses {
     public static final String PURSE = "purse";
+
+    private static final int PAYOUTS_MAX = 3;
 
     /// The tasks that have no result yet, by their numbers.
     private static final Sorted<Long, String> OPEN = Sorted.of("open", Long.class, String.class);
@@ -261,12 +266,30 @@ public final class Purses {
         taskIds.clear();
     }
 
+    /// Counts attempts at their end, since one that times out frees its place while it still runs.
+    private static final class Overlaps {
+        private final List<Integer> runningAtStarts = new ArrayList<>();
+
+        int begin() {
+            runningAtStarts.add(0);
+            return runningAtStarts.size() - 1;
+        }
+
+        /// @return the most attempts that are known to have run together with this one, and itself
+        int end(int began) {
+            List<Integer> since = runningAtStarts.subList(began, runningAtStarts.size());
+            IntStream.range(0, since.size()).forEach(at -> since.set(at, since.get(at) + 1));
+            return Collections.max(since);
+        }
+    }
+
     public Tasks tasks(Scheduler scheduler) {
+        Overlaps overlaps = new Overlaps();
         return Tasks.of()
                 .on(Farewell.class, (_, farewell) -> farewell)
                 .on(
                         Payout.class,
-                        3,
+                        PAYOUTS_MAX,
                         Duration.ofSeconds(1),
                         (task, payout) -> {
                             String first =
@@ -281,12 +304,19 @@ public final class Purses {
                             }
                             program().count(first == null ? "tasks" : "repeated tasks");
                             boolean isSlow = misbehaves && program().random.chance(0.03);
+                            int began = overlaps.begin();
                             scheduler.sleep(
                                     program()
                                             .random
                                             .nextLong(isSlow ? 2_000_000_000L : 20_000_000L));
+
                             if (Thread.currentThread().isInterrupted()) {
                                 return null; // as handlers do that catch the interrupt
+                            }
+                            if (overlaps.end(began) > PAYOUTS_MAX) {
+                                fail(
+                                        "more payouts have run on one node than their concurrency"
+                                                + " allows");
                             }
                             misbehave("tasks");
                             if (payout.isRefused()) {

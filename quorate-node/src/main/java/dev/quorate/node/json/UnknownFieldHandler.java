@@ -54,7 +54,7 @@ final class UnknownFieldHandler extends DeserializationProblemHandler {
             return true;
         }
         String sentence =
-                "%1$s has no field \"%2$s\". Run the newer program that has written it; if the field was removed on purpose, add @JsonIgnoreProperties(\"%2$s\") to the class"
+                "%1$s has no field \"%2$s\". Run the newer program that has written it. If the field was renamed, mark it with @JsonProperty(\"%2$s\"); if it was removed on purpose, add @JsonIgnoreProperties(\"%2$s\") to the class"
                         .formatted(type.getName(), PrintableText.line(name));
         if (isStrict) {
             throw new UnknownField(sentence);

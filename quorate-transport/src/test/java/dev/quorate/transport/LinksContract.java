@@ -128,7 +128,9 @@ abstract class LinksContract {
         assertThat(one.links().send(N2, 3, frames("small"))).isTrue();
 
         // then
-        await().atMost(TIMEOUT).until(() -> two.events().texts(N1).size() == 3);
+        await().atMost(TIMEOUT)
+                .failFast(() -> assertThat(one.events().down).isEmpty())
+                .until(() -> two.events().frames.getOrDefault(N1, List.of()).size() == 3);
         assertThat(two.events().frames.get(N1))
                 .filteredOn(frame -> frame.length() > 100)
                 .hasSize(2)

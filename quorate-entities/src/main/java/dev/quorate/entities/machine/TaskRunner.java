@@ -7,6 +7,7 @@ import dev.quorate.entity.Tasks;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityRequest.Outbox.Action;
 import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
@@ -14,7 +15,6 @@ import dev.quorate.metadata.TaskPause;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,17 +29,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the tasks of the groups that this node leads, and sends their results (rules M7 and M13).
-/// Each class of tasks has its own limit, and takes the groups in turn. Thread-safe.
+/// Each class of tasks has its own limit, which its senders share (ADR 102). Thread-safe.
 final class TaskRunner {
     private static final Duration CONFIRMATION = Duration.ofSeconds(2);
 
-    /// Attempts that ignore their interrupt keep a thread: so many of one task, and of one class.
+    /// Attempts that ignore their interrupt keep a thread: so many of one task and of one sender,
+    /// and of one class beyond its concurrency.
     private static final int HUNG_OF_TASK_MAX = 2;
 
+    private static final int HUNG_OF_SENDER_MAX = 32;
     private static final int HUNG_OF_CLASS_MAX = 256;
+
+    /// How long a sender counts as slow after a timeout: longer than any backoff.
+    private static final Duration SLOW = Duration.ofMinutes(10);
+
+    private static final int SLOW_SENDERS_MAX = 10_000;
     private static final int LISTED_MAX = 8;
 
     private final OutboxPort port;
@@ -58,15 +66,51 @@ final class TaskRunner {
     }
 
     private static final class TaskClass {
-        final SequencedMap<GroupId, ArrayDeque<Ticket>> waiting = new LinkedHashMap<>();
+        final WaitingTasks waiting = new WaitingTasks();
         final Set<Attempt> running = new LinkedHashSet<>();
 
         /// Attempts whose time is over. They do not count in the concurrency.
         final Set<Attempt> hung = new LinkedHashSet<>();
+
+        /// The senders with a recent timeout, and until when that counts; the earliest first.
+        final SequencedMap<EntityName, Long> slow = new LinkedHashMap<>();
+
+        /// Tells why no task of a sender starts now, although others may; empty if one may.
+        Function<EntityName, String> obstacles(int concurrency) {
+            long ofSlow =
+                    slow.isEmpty()
+                            ? 0
+                            : running.stream().filter(one -> slow.containsKey(one.sender)).count();
+            Map<EntityName, Long> hungBySender =
+                    hung.stream()
+                            .collect(
+                                    Collectors.groupingBy(
+                                            one -> one.sender, Collectors.counting()));
+            return sender -> {
+                if (hungBySender.getOrDefault(sender, 0L) >= HUNG_OF_SENDER_MAX) {
+                    return "too many attempts of its entity have not returned after their timeout";
+                }
+                return 2 * ofSlow >= concurrency && slow.containsKey(sender)
+                        ? "entities whose tasks time out share half of the concurrency"
+                        : "";
+            };
+        }
+
+        void forgetSlow(long nowNanos) {
+            while (slow.size() > SLOW_SENDERS_MAX
+                    || (!slow.isEmpty() && slow.firstEntry().getValue() - nowNanos <= 0)) {
+                slow.pollFirstEntry();
+            }
+        }
+
+        boolean isIdle() {
+            return running.isEmpty() && hung.isEmpty() && waiting.isEmpty() && slow.isEmpty();
+        }
     }
 
     private final class Attempt implements Task {
         final Ticket ticket;
+        final EntityName sender;
         final OutboxEntry entry;
         final Tasks.Definition definition;
         final long deadlineNanos;
@@ -77,6 +121,7 @@ final class TaskRunner {
         Attempt(Ticket ticket, Tasks.Definition definition) {
             this.ticket = ticket;
             this.definition = definition;
+            sender = ticket.name().owner();
             entry = Objects.requireNonNull(OutboxEntry.in(ticket.head()));
             deadlineNanos = port.node.scheduler().nanos() + definition.timeout().toNanos();
         }
@@ -88,12 +133,12 @@ final class TaskRunner {
 
         @Override
         public String type() {
-            return ticket.name().owner().type();
+            return sender.type();
         }
 
         @Override
         public String key() {
-            return ticket.name().owner().name().toUtf8();
+            return sender.name().toUtf8();
         }
 
         @Override
@@ -139,8 +184,7 @@ final class TaskRunner {
                         ticket.name().kind().substring(OutboxLayout.TASK.length()),
                         _ -> new TaskClass())
                 .waiting
-                .computeIfAbsent(group, _ -> new ArrayDeque<>())
-                .add(ticket);
+                .add(group, ticket);
     }
 
     /// Starts the tasks for which there is room.
@@ -189,9 +233,8 @@ final class TaskRunner {
         } else if (definition == null) {
             return "this node has registered no handler for it";
         }
-        if (tasks.hung.size() >= HUNG_OF_CLASS_MAX) {
-            return HUNG_OF_CLASS_MAX
-                    + " attempts of its class have not returned after their timeout";
+        if (tasks.hung.size() - definition.concurrency() >= HUNG_OF_CLASS_MAX) {
+            return "too many attempts of its class have not returned after their timeout";
         }
         return tasks.running.size() < definition.concurrency()
                 ? ""
@@ -204,7 +247,7 @@ final class TaskRunner {
         classes.forEach((name, tasks) -> {
             while (obstacle(name, tasks).isEmpty()) {
                 Tasks.Definition definition = port.handlers.tasks().find(name);
-                Ticket next = definition == null ? null : next(tasks);
+                Ticket next = definition == null ? null : next(tasks, definition);
                 if (definition == null || next == null) {
                     break;
                 }
@@ -221,18 +264,9 @@ final class TaskRunner {
         return started;
     }
 
-    private @Nullable Ticket next(TaskClass tasks) {
-        for (GroupId group : List.copyOf(tasks.waiting.keySet())) {
-            ArrayDeque<Ticket> own = Objects.requireNonNull(tasks.waiting.get(group));
-            while (!own.isEmpty() && own.element().isObsolete()) {
-                own.remove();
-            }
-            if (!own.isEmpty() && port.leads(group)) {
-                tasks.waiting.putLast(group, own);
-                return own.remove();
-            }
-        }
-        return null;
+    private @Nullable Ticket next(TaskClass tasks, Tasks.Definition definition) {
+        Function<EntityName, String> obstacles = tasks.obstacles(definition.concurrency());
+        return tasks.waiting.poll(port::leads, sender -> obstacles.apply(sender).isEmpty());
     }
 
     private void run(Attempt attempt) {
@@ -254,7 +288,7 @@ final class TaskRunner {
     /// Runs the handler, and returns what stores its outcome.
     private Supplier<CompletableFuture<Void>> outcomeOf(Attempt attempt) {
         try {
-            Object input = port.handlers.decode(attempt.ticket.name().owner(), attempt.entry);
+            Object input = port.handlers.decode(attempt.sender, attempt.entry);
             Write<?> result = attempt.definition.handler().run(attempt, input);
             return () ->
                     result == null
@@ -324,12 +358,11 @@ final class TaskRunner {
 
     /// Ends the attempts whose time is over, and forgets obsolete tickets.
     ///
-    /// @return whether any task waits or runs
+    /// @return whether anything remains
     boolean sweep() {
         long nowNanos = port.node.scheduler().nanos();
         for (Attempt one : running()) {
-            if (nowNanos - one.deadlineNanos >= 0 && one.interrupt()) {
-                timedOut(one);
+            if (nowNanos - one.deadlineNanos >= 0 && timeOut(one, nowNanos)) {
                 var _ =
                         port.fail(
                                 one.ticket,
@@ -341,23 +374,27 @@ final class TaskRunner {
         }
         synchronized (this) {
             for (TaskClass tasks : classes.values()) {
-                tasks.waiting.values().forEach(own -> own.removeIf(Ticket::isObsolete));
-                tasks.waiting.values().removeIf(ArrayDeque::isEmpty);
+                tasks.waiting.removeObsolete();
+                tasks.forgetSlow(nowNanos);
             }
-            classes.values()
-                    .removeIf(tasks ->
-                            tasks.running.isEmpty()
-                                    && tasks.hung.isEmpty()
-                                    && tasks.waiting.isEmpty());
+            classes.values().removeIf(TaskClass::isIdle);
             return !classes.isEmpty();
         }
     }
 
-    private synchronized void timedOut(Attempt attempt) {
-        TaskClass tasks = classes.get(attempt.definition.name());
-        if (tasks != null && tasks.running.remove(attempt)) {
-            tasks.hung.add(attempt);
+    /// Interrupts an attempt, whose sender is slow before the freed place is taken.
+    ///
+    /// @return false if it has ended, or was interrupted before
+    private synchronized boolean timeOut(Attempt attempt, long nowNanos) {
+        if (!attempt.interrupt()) {
+            return false;
         }
+        TaskClass tasks = Objects.requireNonNull(classes.get(attempt.definition.name()));
+        tasks.running.remove(attempt);
+        tasks.hung.add(attempt);
+        tasks.slow.putLast(
+                attempt.sender, nowNanos + SLOW.plus(attempt.definition.timeout()).toNanos());
+        return true;
     }
 
     private synchronized List<Attempt> running() {
@@ -370,23 +407,25 @@ final class TaskRunner {
                 .flatMap(tasks -> tasks.hung.stream())
                 .map(one ->
                         "%s of entity %s, %s"
-                                .formatted(
-                                        one.place(),
-                                        one.type(),
-                                        Handlers.keyOf(one.ticket.name().owner())))
+                                .formatted(one.place(), one.type(), Handlers.keyOf(one.sender)))
                 .distinct()
                 .limit(LISTED_MAX)
                 .toList();
     }
 
-    /// Passes the first waiting ticket of each class and group, and why it waits.
+    /// Passes the first waiting ticket of each class and sender, and why it waits.
     synchronized void forEachWaiting(BiConsumer<Ticket, String> visitor) {
-        classes.forEach((name, tasks) ->
-                tasks.waiting.forEach((group, own) -> {
-                    if (!own.isEmpty() && !own.element().isObsolete() && port.leads(group)) {
-                        visitor.accept(own.element(), obstacle(name, tasks));
-                    }
-                }));
+        classes.forEach((name, tasks) -> {
+            String ofClass = obstacle(name, tasks);
+            Tasks.Definition definition = port.handlers.tasks().find(name);
+            Function<EntityName, String> why =
+                    ofClass.isEmpty() && definition != null
+                            ? tasks.obstacles(definition.concurrency())
+                            : _ -> ofClass;
+            tasks.waiting
+                    .firstOfEach(port::leads)
+                    .forEach(first -> visitor.accept(first, why.apply(first.name().owner())));
+        });
     }
 
     /// Starts no more tasks.

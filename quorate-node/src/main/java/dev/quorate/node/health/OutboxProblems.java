@@ -89,7 +89,7 @@ final class OutboxProblems {
                 node,
                 "Node %d is more than %d seconds behind with %s."
                         .formatted(node.value(), DELAY_MICROS_MAX / 1_000_000, report.delayed()),
-                "`quorate outbox` shows the backlog. Register the same tasks on every node, and"
-                        + " raise their concurrency if they are slow.");
+                "`quorate outbox` shows the backlog. Register the same tasks on every node,"
+                        + " correct those that hang, and raise the concurrency of slow ones.");
     }
 }

@@ -16,16 +16,44 @@ public final class OutboxIndex {
     /// The tickets of one type, and the size of their rows.
     private static final int TICKETS_MAX = 2_048;
 
-    private static final long TICKET_BYTES_MAX = 1 << 20;
+    private static final long TICKET_BYTES_MAX = 4 << 20;
+
+    /// Beyond these, only slots with less than a share get tickets, so no sender takes all.
+    private static final int COMMON_TICKETS = 1_024;
+
+    private static final long COMMON_BYTES = 1 << 20;
+    private static final int SHARE_TICKETS = 32;
+    private static final long SHARE_BYTES = 32 << 10;
 
     private final RowSource stored;
     private final Rows rows;
     private final Map<String, TimerIndex> attempts = new TreeMap<>();
     private final Map<String, Taken> taken = new HashMap<>();
 
+    private record Share(int tickets, long bytes) {
+        static final Share NONE = new Share(0, 0);
+    }
+
     private static final class Taken {
         final Map<EntityName, Ticket> tickets = new HashMap<>();
+        final Map<Integer, Share> bySlot = new HashMap<>();
         long bytes;
+
+        /// @param sign 1 for a new ticket, -1 for one that has ended
+        void count(Ticket ticket, int sign) {
+            int slot = ticket.name.slot();
+            long added = sign * ticket.bytes();
+            Share old = bySlot.getOrDefault(slot, Share.NONE);
+            bySlot.put(slot, new Share(old.tickets + sign, old.bytes + added));
+            bySlot.remove(slot, Share.NONE);
+            bytes += added;
+        }
+
+        boolean admits(int slot) {
+            Share own = bySlot.getOrDefault(slot, Share.NONE);
+            return (tickets.size() < COMMON_TICKETS && bytes < COMMON_BYTES)
+                    || (own.tickets < SHARE_TICKETS && own.bytes < SHARE_BYTES);
+        }
 
         boolean hasRoom() {
             return tickets.size() < TICKETS_MAX && bytes < TICKET_BYTES_MAX;
@@ -96,7 +124,7 @@ public final class OutboxIndex {
         Ticket ticket = hasAnotherTime ? own.tickets.remove(name) : null;
         if (ticket != null) {
             ticket.isObsolete = true;
-            own.bytes -= ticket.bytes();
+            own.count(ticket, -1);
         }
         return indexOf(name.type());
     }
@@ -109,8 +137,9 @@ public final class OutboxIndex {
     long firstMicros(IntPredicate isOpen) {
         long first = Cell.NEVER;
         for (Map.Entry<String, TimerIndex> one : attempts.entrySet()) {
-            if (!marksFailures(one.getKey()) && takenOf(one.getKey()).hasRoom()) {
-                first = Math.min(first, one.getValue().firstMicros(isOpen));
+            Taken own = takenOf(one.getKey());
+            if (!marksFailures(one.getKey()) && own.hasRoom()) {
+                first = Math.min(first, one.getValue().firstMicros(isOpen.and(own::admits)));
             }
         }
         return first;
@@ -122,7 +151,7 @@ public final class OutboxIndex {
         attempts.forEach((type, index) -> {
             Taken own = takenOf(type);
             while (!marksFailures(type) && own.hasRoom()) {
-                TimerIndex.Timer due = index.pass(micros, isOpen);
+                TimerIndex.Timer due = index.pass(micros, isOpen.and(own::admits));
                 if (due == null) {
                     break;
                 }
@@ -131,7 +160,7 @@ public final class OutboxIndex {
                     Ticket ticket =
                             new Ticket(name, EntityHead.decode(stored.get(rows.entity(name))));
                     own.tickets.put(name, ticket);
-                    own.bytes += ticket.bytes();
+                    own.count(ticket, 1);
                     found.add(ticket);
                 }
             }

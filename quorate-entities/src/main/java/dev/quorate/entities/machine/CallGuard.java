@@ -138,6 +138,10 @@ final class CallGuard {
         return unsupported;
     }
 
+    String typeName() {
+        return type.name();
+    }
+
     long usedBytes() {
         return readBytes + writtenBytes;
     }

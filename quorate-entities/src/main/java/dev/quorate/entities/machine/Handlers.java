@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +32,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param types by name
 /// @param code receives the failures of handlers
+/// @param earlySender see [NodeHandlers]
 record Handlers(
         Map<String, EntityType> types,
         Supplier<UserCode> code,
         Supplier<HandlerContext> context,
         TaskCatalog tasks,
-        TableHost tables) {
+        TableHost tables,
+        AtomicReference<String> earlySender) {
     private static final int KEY_LENGTH_MAX = 100;
     private static final int DETAIL_LENGTH_MAX = 1_000;
 

@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -131,7 +132,12 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         });
         List<String> hung = new ArrayList<>(node.detached().hung());
         Optional.ofNullable(outbox).ifPresent(running -> hung.addAll(running.hungTasks()));
-        return new HandlerReport(hung, timers, outboxReport(sizes), node.tables().report());
+        return new HandlerReport(
+                hung,
+                timers,
+                outboxReport(sizes),
+                node.tables().report(),
+                Objects.requireNonNull(node.earlySender().get()));
     }
 
     private OutboxReport outboxReport(SortedMap<String, EntitySize> sizes) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// What the handlers of all groups of a node share. Thread-safe.
 ///
 /// @param types by name
+/// @param earlySender the type whose handler has sent before cluster version 6; empty for none
 /// @param dispatcher takes the tickets of a group's leader; null until the node has started
 record NodeHandlers(
         Map<String, EntityType> types,
@@ -25,6 +26,7 @@ record NodeHandlers(
         TableHost tables,
         SenderRests rests,
         LeaderBodies bodies,
+        AtomicReference<String> earlySender,
         AtomicReference<@Nullable BiConsumer<GroupId, List<OutboxIndex.Ticket>>> dispatcher) {
     NodeHandlers(
             Map<String, EntityType> types, Supplier<HandlerContext> context, TableHost tables) {
@@ -37,11 +39,12 @@ record NodeHandlers(
                 tables,
                 new SenderRests(),
                 new LeaderBodies(),
+                new AtomicReference<>(""),
                 new AtomicReference<>());
     }
 
     /// @param code receives their failures
     Handlers reportingTo(Supplier<UserCode> code) {
-        return new Handlers(types, code, context, tasks, tables);
+        return new Handlers(types, code, context, tasks, tables, earlySender);
     }
 }

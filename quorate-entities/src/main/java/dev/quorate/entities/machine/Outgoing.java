@@ -87,6 +87,7 @@ final class Outgoing {
     private void requireFeature(CallGuard guard) {
         if (place == Handlers.Place.LOG
                 || (place == Handlers.Place.COPY && !handlers.context().get().hasEffects())) {
+            handlers.earlySender().set(guard.typeName());
             throw guard.unsupported(
                     "sends a message or starts a task in a call from before cluster version 6."
                             + " Run handlers that do neither, until the upgrade is finalized and"

@@ -6,11 +6,25 @@ import java.util.List;
 ///
 /// @param hung the calls that have exceeded their time and still run
 /// @param timers the types that have failed timers in the node's replicas
+/// @param earlySender the type whose handler has sent before cluster version 6; empty for none
 public record HandlerReport(
-        List<String> hung, List<FailedTimers> timers, OutboxReport outbox, TableReport tables) {
+        List<String> hung,
+        List<FailedTimers> timers,
+        OutboxReport outbox,
+        TableReport tables,
+        String earlySender) {
     /// No trouble.
     public static final HandlerReport NONE =
-            new HandlerReport(List.of(), List.of(), OutboxReport.NONE, TableReport.NONE);
+            new HandlerReport(List.of(), List.of(), OutboxReport.NONE, TableReport.NONE, "");
+
+    /// Why this program must not reach further nodes; empty if it may. A snapshot repairs the
+    /// replica that has stopped, but only while other nodes have the former program.
+    public String whyUnfit() {
+        return earlySender.isEmpty()
+                ? ""
+                : "a handler of entity %s has sent a message or started a task in a call from before cluster version 6"
+                        .formatted(earlySender);
+    }
 
     /// The failed timers of a type.
     ///

@@ -105,6 +105,18 @@ final class GroupProblems {
         return group.id().equals(GroupId.METADATA) || everJoined < factor ? 1 : factor;
     }
 
+    private String remedyForQuorum(List<Hosted> replicas, List<NodeId> missing) {
+        if (missing.stream().anyMatch(node -> isStuck(replicas, node))) {
+            return REPAIR_STUCK;
+        }
+        return missing.stream().noneMatch(evidence::isDown)
+                ? "These nodes run, but their replicas have stopped. Remove the cause that is"
+                      + " reported for those replicas, and restart the nodes. Only if their data is"
+                      + " lost, stop all nodes and run `quorate recover`."
+                : "Start the missing nodes. If they are permanently lost, stop the others and run"
+                        + " `quorate recover`.";
+    }
+
     private void judgeVoters(GroupInfo group) {
         GroupId id = group.id();
         List<Hosted> replicas = hosted.getOrDefault(id, List.of());
@@ -141,10 +153,7 @@ final class GroupProblems {
                             true,
                             "only %d of %d replicas run, too few to go on; missing: %s"
                                     .formatted(running, voters.size(), Evidence.names(missing)),
-                            missing.stream().anyMatch(node -> isStuck(replicas, node))
-                                    ? REPAIR_STUCK
-                                    : "Start the missing nodes. If they are permanently lost, stop"
-                                            + " the others and run `quorate recover`."));
+                            remedyForQuorum(replicas, missing)));
             return;
         }
         judgeLeader(id);

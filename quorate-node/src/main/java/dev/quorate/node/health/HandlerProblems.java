@@ -16,9 +16,14 @@ final class HandlerProblems {
     static List<Problem> of(Evidence evidence) {
         List<Problem> all = new ArrayList<>();
         Map<String, HandlerReport.FailedTimers> timers = new TreeMap<>();
+        boolean hasUnfit = false;
         for (HealthReport report : evidence.reports()) {
             HandlerReport own = Objects.requireNonNullElse(report.handlers(), HandlerReport.NONE);
             own.timers().forEach(one -> timers.merge(one.type(), one, HandlerProblems::merge));
+            if (!own.whyUnfit().isEmpty()) {
+                hasUnfit = true;
+                all.add(unfit(report.id(), own.whyUnfit()));
+            }
             if (!own.hung().isEmpty()) {
                 all.add(hung(report.id(), own.hung()));
             }
@@ -34,7 +39,7 @@ final class HandlerProblems {
                         .map(HealthReport::id)
                         .sorted()
                         .toList();
-        if (!replaying.isEmpty()) {
+        if (!replaying.isEmpty() && !hasUnfit) {
             all.add(replayed(replaying, evidence.metadata().version()));
         }
         return all;
@@ -70,6 +75,14 @@ final class HandlerProblems {
                         .formatted(node.value(), String.join("; ", calls)),
                 "Their calls have failed, and the node refuses the same message to these keys."
                         + " Correct the handler, and restart the node to end its threads.");
+    }
+
+    private static Problem unfit(NodeId node, String why) {
+        return Problem.Kind.HANDLERS_REPLAYED.critical(
+                node,
+                "On node %d, %s.".formatted(node.value(), why),
+                "Stop this rollout: it would stop whole groups. Restart the node with this release"
+                    + " and your earlier handlers, and change them once this problem has ended.");
     }
 
     private static Problem replayed(List<NodeId> nodes, int clusterVersion) {

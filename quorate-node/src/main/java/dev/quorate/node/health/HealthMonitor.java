@@ -263,6 +263,10 @@ public final class HealthMonitor {
         if (!sample.whyYields().isEmpty()) {
             return sample.whyYields();
         }
+        HandlerReport program = handlers.get();
+        if (program != null && !program.whyUnfit().isEmpty()) {
+            return program.whyUnfit();
+        }
         String hung = Probes.whyHung(sample.replicas());
         String own =
                 hung.isEmpty() ? Probes.whyCatchingUp(cluster.view(), sample.replicas()) : hung;

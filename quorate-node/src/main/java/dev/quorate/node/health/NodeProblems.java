@@ -248,7 +248,7 @@ final class NodeProblems {
                     Kind.BUILDS_DIFFER.warning(
                             "cluster",
                             "The nodes have different builds: " + sides(builds) + ".",
-                            "Complete the rolling upgrade."));
+                            "Complete the rolling upgrade, if the upgraded nodes are ready."));
         }
         guards.forEach((setting, values) -> {
             if (values.size() > 1) {

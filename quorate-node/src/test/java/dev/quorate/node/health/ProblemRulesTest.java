@@ -138,6 +138,20 @@ class ProblemRulesTest {
         assertThat(stopOfFirst()).isEqualTo(StopVerdict.SAFE);
     }
 
+    @Test
+    void nobodyIsToldToStartNodesThatRun() {
+        HealthReport.Replica stopped =
+                new HealthReport.Replica(
+                        1, false, List.of(1L, 2L, 3L), 5, 4, "an unknown command", null, null);
+        nodes.forEach(node -> node.replicas = List.of(stopped));
+        first.sees(Symptoms.Kind.STOPPED, 1, 60);
+
+        assertThat(problems())
+                .filteredOn(one -> one.kind() == Kind.QUORUM_LOST)
+                .singleElement()
+                .satisfies(one -> assertThat(one.remedy()).startsWith("These nodes run"));
+    }
+
     private void hostOnlyGroupZero(long index) {
         HealthReport.Replica replica =
                 new HealthReport.Replica(

@@ -41,6 +41,9 @@ public final class ClusterSettings {
     /// Prefix of the settings that hold the users of the admin interface. Free text.
     public static final String ADMIN_USER = "admin.user.";
 
+    /// Who has `redis.password-file`, and after a space the hash of that password.
+    public static final String REDIS_PASSWORD = "cluster.redis-password";
+
     /// Prefix of the settings that hold the users of the store. Free text.
     public static final String REDIS_USER = "redis.user.";
 

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.listener.request.AccessRules;
 import dev.quorate.node.Founders;
 import dev.quorate.node.Json;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceCommand;
 import dev.quorate.service.ServiceState;
 import dev.quorate.service.Services;
+import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -170,6 +173,20 @@ class QuorateListenerTest {
             assertThat(node.settings().get("redis.user.default"))
                     .contains("#")
                     .doesNotContain("nopass");
+        }
+    }
+
+    @Test
+    void aRestoreBringsThePasswordOfAFileBack() throws IOException {
+        String hash = AccessRules.NOTHING.withPassword(Bytes.utf8("pw")).passwords().getFirst();
+        Bytes saved = SavedUsers.of(Map.of("cluster.redis-password", "n1 " + hash)).encode();
+        try (Quorate node = start(freeAddress(), Map.of("journal.segment", "8MiB"));
+                QuorateListener listener = QuorateListener.start(node)) {
+            SavedUsers.decode(saved).restoreInto(node.settings(), 1);
+
+            assertThat(call(listener, "Q.INFO")).startsWith("-NOAUTH ");
+            assertThat(call(listener, "AUTH pw", "ACL WHOAMI")).contains("default");
+            assertThat(node.settings().get("cluster.redis-password")).isEqualTo("backup " + hash);
         }
     }
 

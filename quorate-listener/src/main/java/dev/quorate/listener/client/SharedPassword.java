@@ -1,6 +1,7 @@
 package dev.quorate.listener.client;
 
 import dev.quorate.listener.request.AccessRules;
+import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /// of them starts without one, so that no node is open meanwhile.
 public final class SharedPassword {
     private static final Logger LOG = LoggerFactory.getLogger(SharedPassword.class);
-    private static final String SETTING = "cluster.redis-password";
+    private static final String SETTING = ClusterSettings.REDIS_PASSWORD;
     private static final long RETRY_NANOS = 1_000_000_000;
 
     private final Quorate node;

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The Redis and admin users of a cluster at one moment, with the hashes of their passwords and
-/// tokens.
+/// tokens. That includes the password from `redis.password-file`.
 ///
 /// @param settings the cluster settings that define them
 public record SavedUsers(SortedMap<String, String> settings) {
@@ -45,6 +45,11 @@ public record SavedUsers(SortedMap<String, String> settings) {
                 users.put(name, value);
             }
         });
+        String password = all.getOrDefault(ClusterSettings.REDIS_PASSWORD, "");
+        if (!password.isEmpty()) {
+            // a node of another cluster would remove its own number, and with it the password
+            users.put(ClusterSettings.REDIS_PASSWORD, password.replaceFirst("^\\S*", "backup"));
+        }
         return new SavedUsers(users);
     }
 

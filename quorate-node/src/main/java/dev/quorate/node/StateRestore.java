@@ -123,7 +123,15 @@ public final class StateRestore {
             check.accept(WholeState.owners(zero.view()));
             restore = enter(new RestoreState(word, 0, Stage.CLOSING));
         } else if (!restore.name().equals(word)) {
-            throw new Failed(restore.refusal());
+            // `--at latest` means another moment once the archive has grown
+            int at = restore.name().indexOf('@');
+            throw new Failed(
+                    restore.refusal()
+                            + (at < 0
+                                    ? ""
+                                    : ". Repeat it with `--at "
+                                            + restore.name().substring(at + 1)
+                                            + "`"));
         }
         if (restore.stage() == Stage.CLOSING) {
             close(restore, check);

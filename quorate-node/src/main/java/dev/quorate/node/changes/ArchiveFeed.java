@@ -162,7 +162,7 @@ public final class ArchiveFeed {
                     "the change feed needs the archive of changes, and cluster version 5: run"
                             + " `quorate backup DIRECTORY --continuous`");
         }
-        FeedCursor cached = take(plan.id() + position);
+        FeedCursor cached = take(nameOf(plan, view, position));
         try {
             if (cached != null) {
                 try {
@@ -207,7 +207,7 @@ public final class ArchiveFeed {
         ArchiveSegment.Header head = catalog.segments().head(0);
         if (head != null && head.archive().equals(plan.id())) {
             if (position.equals(ChangeFeed.NOW)) {
-                return new FeedPosition(head.untilMicros(), "", 0, 0, 0, head.history());
+                return FeedPosition.first(head.untilMicros(), "", head.history());
             }
             for (BackupCatalog.Entry one : catalog.all().reversed()) {
                 BackupDescription backup = one.description();
@@ -215,8 +215,8 @@ public final class ArchiveFeed {
                         && backup.position().orElse(0) >= head.sinceMicros()
                         && !ArchiveSettings.damaged(view.settings()).contains(backup.id())
                         && isContinued(backup, catalog)) {
-                    return new FeedPosition(
-                            backup.position().orElseThrow(), backup.id(), 0, 0, 0, head.history());
+                    return FeedPosition.first(
+                            backup.position().orElseThrow(), backup.id(), head.history());
                 }
             }
         }
@@ -275,8 +275,13 @@ public final class ArchiveFeed {
                 && readBytes < READ_BYTES_MAX
                 && scheduler.nanos() - beganNanos < READ_NANOS_MAX);
         String position = cursor.position().toString();
-        keep(plan.id() + position, cursor);
+        keep(nameOf(plan, view, position), cursor);
         return new FeedPage(found, position, next == null);
+    }
+
+    /// A cursor from before an upgrade would keep the positions of its cluster version.
+    private static String nameOf(ArchivePlan plan, MetadataView view, String position) {
+        return plan.id() + " " + view.version() + " " + position;
     }
 
     private synchronized @Nullable FeedCursor take(String name) {

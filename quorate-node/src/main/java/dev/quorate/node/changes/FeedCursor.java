@@ -52,6 +52,7 @@ final class FeedCursor {
     private long rowBytes;
     private boolean needsPredecessor;
     private boolean lacksPredecessor;
+    private boolean isUndone;
 
     /// @param namesHistory whether the cluster version allows that in positions
     FeedCursor(
@@ -141,6 +142,7 @@ final class FeedCursor {
         if (needsPredecessor) {
             boolean isOfSegments = position.history() != 0 && position.backup().isEmpty();
             lacksPredecessor = !segments.readPredecessor() && isOfSegments;
+            isUndone = position.lastChange() != 0 && lacksChangeAt(position.lastChange());
             needsPredecessor = false;
         }
         ArchiveSegment segment = segments.next();
@@ -157,6 +159,13 @@ final class FeedCursor {
                             + instant(position.micros())
                             + " have left the retention, or their file is lost or damaged");
         }
+        if (isUndone) { // A7
+            throw gone(
+                    "the change of "
+                            + instant(position.lastChange())
+                            + " was undone: the cluster and its archive have returned to an earlier"
+                            + " state");
+        }
         if (namesHistory && segments.history() != 0) {
             position = position.in(segments.history());
         }
@@ -166,6 +175,22 @@ final class FeedCursor {
             overflowing = segment.overflow().parts() == 0 ? null : segment.outline();
         }
         return segment != null;
+    }
+
+    /// Whether a segment covers this log time, but has no change at it.
+    private boolean lacksChangeAt(long micros) throws IOException {
+        ArchiveSegment found;
+        try {
+            found =
+                    new SegmentReader(catalog.segments(), micros - 1, /* mayBePlain= */ false)
+                            .next();
+        } catch (BackupFailed _) {
+            // the last change of an idle cluster may have left the retention, or have an old key
+            return false;
+        }
+        return found != null
+                && found.changes().stream().noneMatch(change -> change.micros() == micros)
+                && (found.overflow().parts() == 0 || found.header().untilMicros() != micros);
     }
 
     private FeedTransaction nextWhole() {
@@ -178,6 +203,7 @@ final class FeedCursor {
         List<FeedChange> changes = decoder.changes(wanted(rows.subList(0, count)));
         rows = count == rows.size() ? List.of() : rows.subList(count, rows.size());
         rowBytes = rows.isEmpty() ? 0 : rowBytes;
+        position = count == 0 ? position : position.afterChange(micros);
         advance(rows.isEmpty() && overflowing == null ? segments.micros() : micros, 0);
         return new FeedTransaction(
                 position.toString(), instant(micros), /* isSnapshot= */ false, changes);
@@ -192,6 +218,7 @@ final class FeedCursor {
                                 .mapToObj(number -> wanted(read(segment, number)))
                                 .iterator();
         List<FeedChange> changes = take(() -> decoder.divided(parts), taken);
+        position = position.afterChange(micros);
         if (keys == null) {
             overflowing = null;
             advance(micros, 0);

@@ -15,10 +15,24 @@ import org.jspecify.annotations.Nullable;
 /// @param count how many changes of that vShard it has, wanted or not
 /// @param taken the same for the next transaction, if that is divided
 /// @param history see `ArchiveSegment.Header.history`; 0 before cluster version 6
-record FeedPosition(long micros, String backup, int vshard, long count, long taken, long history) {
+/// @param lastChange log time of the last change that it has read from a segment; 0 for none. Only
+///   this shows that cluster and archive have returned to a snapshot together
+record FeedPosition(
+        long micros,
+        String backup,
+        int vshard,
+        long count,
+        long taken,
+        long history,
+        long lastChange) {
     private static final Pattern TEXT =
             Pattern.compile(
-                    "(\\d{1,18})(?:-(\\p{XDigit}{1,16})-(\\d{1,4})-(\\d{1,18}))?(?:\\+(\\d{1,18}))?(?:\\.(\\p{XDigit}{16}))?");
+                    "(\\d{1,18})(?:-(\\p{XDigit}{1,16})-(\\d{1,4})-(\\d{1,18}))?(?:\\+(\\d{1,18}))?(?:\\.(\\p{XDigit}{16})(?:\\.(\\d{1,18}))?)?");
+
+    /// A reader that has read nothing yet.
+    static FeedPosition first(long micros, String backup, long history) {
+        return new FeedPosition(micros, backup, 0, 0, 0, history, 0);
+    }
 
     /// Reads what [#toString] wrote.
     ///
@@ -35,7 +49,8 @@ record FeedPosition(long micros, String backup, int vshard, long count, long tak
                 (int) number(parts.group(3)),
                 number(parts.group(4)),
                 number(parts.group(5)),
-                parts.group(6) == null ? 0 : HexFormat.fromHexDigitsToLong(parts.group(6)));
+                parts.group(6) == null ? 0 : HexFormat.fromHexDigitsToLong(parts.group(6)),
+                number(parts.group(7)));
     }
 
     private static long number(@Nullable String digits) {
@@ -48,19 +63,23 @@ record FeedPosition(long micros, String backup, int vshard, long count, long tak
     }
 
     FeedPosition inSnapshot(int nextVShard, long nextCount) {
-        return new FeedPosition(micros, backup, nextVShard, nextCount, 0, history);
+        return new FeedPosition(micros, backup, nextVShard, nextCount, 0, history, lastChange);
     }
 
     FeedPosition at(long nextMicros, long nextTaken) {
-        return new FeedPosition(nextMicros, backup, vshard, count, nextTaken, history);
+        return new FeedPosition(nextMicros, backup, vshard, count, nextTaken, history, lastChange);
     }
 
     FeedPosition withoutBackup() {
-        return new FeedPosition(micros, "", 0, 0, taken, history);
+        return new FeedPosition(micros, "", 0, 0, taken, history, lastChange);
     }
 
     FeedPosition in(long nextHistory) {
-        return new FeedPosition(micros, backup, vshard, count, taken, nextHistory);
+        return new FeedPosition(micros, backup, vshard, count, taken, nextHistory, lastChange);
+    }
+
+    FeedPosition afterChange(long changeMicros) {
+        return new FeedPosition(micros, backup, vshard, count, taken, history, changeMicros);
     }
 
     @Override
@@ -68,6 +87,7 @@ record FeedPosition(long micros, String backup, int vshard, long count, long tak
         return micros
                 + (backup.isEmpty() ? "" : "-" + backup + "-" + vshard + "-" + count)
                 + (taken == 0 ? "" : "+" + taken)
-                + (history == 0 ? "" : "." + HexFormat.of().toHexDigits(history));
+                + (history == 0 ? "" : "." + HexFormat.of().toHexDigits(history))
+                + (history == 0 || lastChange == 0 ? "" : "." + lastChange);
     }
 }

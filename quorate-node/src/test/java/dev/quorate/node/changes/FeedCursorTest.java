@@ -12,11 +12,13 @@ import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +41,48 @@ class FeedCursorTest {
                     return Collections.emptyIterator();
                 }
             };
+
+    /// An archive with one segment, which begins at log time 10.
+    private static BackupCatalog archive(Path directory, long untilMicros, long... changes)
+            throws IOException {
+        BackupCatalog catalog =
+                new BackupCatalog(
+                        new DirectoryStore(Files.createDirectory(directory)), Keyring.NONE);
+        ArchiveSegment.Link link = new ArchiveSegment.Link("cluster", 0, 10, List.of());
+        catalog.segments().offer("id", true);
+        catalog.segments()
+                .append(
+                        new ArchiveSegment(
+                                new ArchiveSegment.Header(
+                                        10, untilMicros, "id", "", 1, 1, List.of(), link),
+                                List.of(),
+                                LongStream.of(changes)
+                                        .mapToObj(at -> new RowChange(at, Bytes.utf8("row"), null))
+                                        .toList()));
+        return catalog;
+    }
+
+    private static String positionAfter(String position, BackupCatalog catalog) throws IOException {
+        return new FeedCursor(catalog, NO_KEYS, FeedPosition.parse(position), true, 1)
+                .next(Long.MAX_VALUE)
+                .position();
+    }
+
+    @Test
+    void aChangeThatASnapshotOfClusterAndArchiveHasUndoneIsNoticed(@TempDir Path directory)
+            throws IOException {
+        String position = positionAfter("12", archive(directory.resolve("first"), 20, 15));
+        BackupCatalog packed = archive(directory.resolve("packed"), 30, 15, 25);
+        BackupCatalog undone = archive(directory.resolve("undone"), 30, 25);
+
+        assertThat(positionAfter(position, packed)).startsWith("30.");
+        assertThatThrownBy(() -> positionAfter(position, undone))
+                .isInstanceOf(ChangesGoneException.class)
+                .hasMessageContaining("was undone");
+        assertThat(positionAfter(position.replaceFirst("15$", "5"), undone))
+                .as("a change that has left the retention")
+                .startsWith("30.");
+    }
 
     @Test
     void aPositionFitsOnlyItsOwnHistory(@TempDir Path directory) throws IOException {
@@ -63,11 +107,7 @@ class FeedCursorTest {
         BiFunction<Long, Long, FeedCursor> in =
                 (micros, history) ->
                         new FeedCursor(
-                                catalog,
-                                NO_KEYS,
-                                new FeedPosition(micros, "", 0, 0, 0, history),
-                                true,
-                                1);
+                                catalog, NO_KEYS, FeedPosition.first(micros, "", history), true, 1);
 
         assertThat(in.apply(12L, header.history()).next(20)).isNotNull();
         assertThatThrownBy(() -> in.apply(12L, header.history() + 2).next(20))

@@ -1,20 +1,27 @@
 package dev.quorate.app;
 
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.listener.client.SharedPassword;
+import dev.quorate.listener.client.TlsFiles;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.SettingKey;
+import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.node.health.HostFacts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The certificates and security settings of a node's listeners, for the list of problems.
 /// Thread-safe.
@@ -24,20 +31,27 @@ final class ListenerSecurity {
     private static final List<SettingKey> ADMIN_FILES =
             List.of(SettingKey.ADMIN_CERTIFICATE, SettingKey.ADMIN_CLIENT_CA);
 
+    private static final String PASSWORD = SettingKey.REDIS_PASSWORD_FILE.key() + "'s password";
+
     private final QuorateConfig config;
-    private final boolean hasRedis;
+    private final @Nullable ListenerOptions redis;
+    private final SharedSettings settings;
     private final Map<String, HostFacts.Expiry> ends = new ConcurrentSkipListMap<>();
 
-    ListenerSecurity(QuorateConfig config, boolean hasRedis) {
+    ListenerSecurity(
+            QuorateConfig config, @Nullable ListenerOptions redis, SharedSettings settings) {
         this.config = config;
-        this.hasRedis = hasRedis;
+        this.redis = redis;
+        this.settings = settings;
         ADMIN_FILES.forEach(this::read);
     }
 
     /// The ends of the certificates in use. Only the Redis listeners load changed files.
     List<HostFacts.Expiry> certificates() {
-        if (hasRedis) {
-            REDIS_FILES.forEach(this::read);
+        TlsFiles tls = redis == null ? null : redis.tls();
+        if (tls != null) {
+            put(SettingKey.REDIS_TLS_CERT, tls.chain());
+            read(SettingKey.REDIS_TLS_CLIENT_CA);
         }
         return List.copyOf(ends.values());
     }
@@ -48,30 +62,35 @@ final class ListenerSecurity {
         }
         try (InputStream in =
                 Files.newInputStream(config.directory().resolve(config.text(setting)))) {
-            Comparator<HostFacts.Expiry> byEnd =
-                    Comparator.comparingLong(HostFacts.Expiry::endSeconds);
-            // a chain ends with its first certificate to expire, a list of CAs with its last
-            CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
-                    .map(one -> HostFacts.Expiry.of(setting.key(), (X509Certificate) one))
-                    .min(setting.key().endsWith("-ca") ? byEnd.reversed() : byEnd)
-                    .ifPresent(end -> ends.put(setting.key(), end));
+            put(setting, CertificateFactory.getInstance("X.509").generateCertificates(in));
         } catch (IOException | CertificateException _) {
             // the listener keeps the earlier certificate, too, and logs the cause
         }
     }
 
+    private void put(SettingKey setting, Collection<? extends Certificate> certificates) {
+        Comparator<HostFacts.Expiry> byEnd = Comparator.comparingLong(HostFacts.Expiry::endSeconds);
+        // a chain ends with its first certificate to expire, a list of CAs with its last
+        certificates.stream()
+                .map(one -> HostFacts.Expiry.of(setting.key(), (X509Certificate) one))
+                .min(setting.key().endsWith("-ca") ? byEnd.reversed() : byEnd)
+                .ifPresent(end -> ends.put(setting.key(), end));
+    }
+
     /// Whether each protection is set. Never its value, which may differ, or lead to a secret.
     List<HostFacts.Guard> guards() {
-        Stream<SettingKey> redis =
+        Stream<SettingKey> ofRedis =
                 Stream.concat(REDIS_FILES.stream(), Stream.of(SettingKey.REDIS_PASSWORD_FILE));
         List<HostFacts.Guard> guards = new ArrayList<>();
-        Stream.concat(hasRedis ? redis : Stream.empty(), ADMIN_FILES.stream())
+        Stream.concat(redis != null ? ofRedis : Stream.empty(), ADMIN_FILES.stream())
                 .forEach(setting ->
                         guards.add(
                                 new HostFacts.Guard(
                                         setting.key(),
                                         config.text(setting).isEmpty() ? "not set" : "set")));
-        if (hasRedis) {
+        if (redis != null) {
+            SharedPassword.standingOf(redis.password(), settings)
+                    .ifPresent(standing -> guards.add(new HostFacts.Guard(PASSWORD, standing)));
             guards.add(
                     new HostFacts.Guard(
                             SettingKey.REDIS_UNCONFIRMED_USERS.key(),

@@ -38,6 +38,10 @@ final class RedisListener implements AutoCloseable {
         opener = Thread.ofPlatform().daemon().name("quorate-redis-start").unstarted(this::open);
     }
 
+    ListenerOptions options() {
+        return options;
+    }
+
     /// Starts a thread that waits for the node and then starts the listener.
     ///
     /// @throws IOException if an address is in use

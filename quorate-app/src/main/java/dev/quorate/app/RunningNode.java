@@ -154,7 +154,10 @@ public final class RunningNode implements AutoCloseable {
                         new RedisReports(
                                 redis,
                                 traces,
-                                new ListenerSecurity(config, redis != null),
+                                new ListenerSecurity(
+                                        config,
+                                        redis == null ? null : redis.options(),
+                                        quorate.settings()),
                                 machines::property,
                                 memory));
         parts.push(started);

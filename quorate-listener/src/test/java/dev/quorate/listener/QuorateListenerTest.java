@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.listener.client.SharedPassword;
 import dev.quorate.listener.request.AccessRules;
 import dev.quorate.node.Founders;
 import dev.quorate.node.Json;
@@ -154,6 +155,10 @@ class QuorateListenerTest {
             published =
                     await().atMost(LIMIT)
                             .until(() -> node.settings().get(setting), text -> !text.isEmpty());
+            assertThat(SharedPassword.standingOf(Bytes.utf8("pw"), node.settings()))
+                    .contains("the one read last");
+            assertThat(SharedPassword.standingOf(Bytes.utf8("old"), node.settings()))
+                    .contains("another");
             node.settings().set(setting, "");
             await().atMost(LIMIT).until(() -> node.settings().get(setting).equals(published));
         }

@@ -1,6 +1,7 @@
 package dev.quorate.admin.http;
 
 import dev.quorate.node.config.QuorateConfig.AdminTls;
+import dev.quorate.transport.PemIdentity;
 import dev.quorate.types.SecretText;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -53,7 +54,8 @@ public final class AdminTlsFiles {
             Path certificate = readable(directory, files.certificate());
             Path key = readable(directory, files.key());
             try {
-                tls.keyManager(certificate.toFile(), key.toFile());
+                PemIdentity identity = PemIdentity.read(certificate, key);
+                tls.keyManager(identity.key(), identity.chain());
             } catch (IllegalArgumentException notPem) {
                 throw new TlsFilesRefused(
                         "%s and %s are not a certificate and its key in PEM: %s"

@@ -37,15 +37,16 @@ class TlsTest {
     @TempDir private Path directory;
 
     /// A new key with a certificate that it has signed itself; also writes them as PEM files.
-    private KeyStore identity(String name) throws Exception {
+    private KeyStore identity(String name, String... options) throws Exception {
         Path file = directory.resolve(name + ".p12");
         String command =
-                "-genkeypair -keyalg EC -alias a -dname CN=%s -ext san=ip:127.0.0.1 -storepass %s"
+                "-genkeypair -alias a -dname CN=%s -ext san=ip:127.0.0.1 -storepass %s"
                         .formatted(name, new String(PASSWORD));
         Path keytool = Path.of(System.getProperty("java.home"), "bin", "keytool");
         List<String> words = new ArrayList<>(List.of(keytool.toString()));
         words.addAll(List.of(command.split(" ", -1)));
         words.addAll(List.of("-keystore", file.toString()));
+        words.addAll(options.length == 0 ? List.of("-keyalg", "EC") : List.of(options));
         Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
         assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .doesNotContain("error");
@@ -123,6 +124,43 @@ class TlsTest {
                         (X509Certificate) socket.getSession().getPeerCertificates()[0];
                 assertThat(shown.getSubjectX500Principal().getName()).isEqualTo("CN=second");
             }
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void filesThatWouldFailEachHandshakeDoNotReplaceWorkingOnes() throws Exception {
+        identity("used");
+        identity("next");
+        identity("rsa", "-keyalg", "RSA", "-keysize", "2048");
+        identity("expired", "-keyalg", "EC", "-startdate", "-9d", "-validity", "1");
+        identity("early", "-keyalg", "EC", "-startdate", "+9d");
+        TlsFiles files = files("used", null);
+        Object working = files.context();
+
+        for (String other : List.of("next", "rsa")) {
+            install(other, ".cert");
+            files.reload();
+            assertThat(files.context()).as(other).isSameAs(working);
+            assertThatThrownBy(() -> files("used", null)).hasMessageContaining("another key");
+        }
+        for (String invalid : List.of("expired", "early")) {
+            install(invalid, ".cert", ".key");
+            files.reload();
+            assertThat(files.context()).as(invalid).isSameAs(working);
+        }
+
+        install("rsa", ".cert", ".key");
+        files.reload();
+        assertThat(files.context()).isNotSameAs(working);
+        assertThat(files.chain().getFirst().getSubjectX500Principal()).hasToString("CN=rsa");
+    }
+
+    private void install(String name, String... kinds) throws IOException {
+        for (String kind : kinds) {
+            Path target = directory.resolve("used" + kind);
+            Files.writeString(target, Files.readString(directory.resolve(name + kind)));
+            Files.setLastModifiedTime(target, FileTime.fromMillis(1));
         }
     }
 

@@ -8,6 +8,7 @@ import dev.quorate.node.UnknownException;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.types.Bytes;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
@@ -36,10 +37,22 @@ public final class SharedPassword {
         this.node = node;
         settings = node.settings();
         self = node.view().self().toString();
-        hash =
-                password.isEmpty()
-                        ? ""
-                        : AccessRules.NOTHING.withPassword(password).passwords().getFirst();
+        hash = password.isEmpty() ? "" : hashOf(password);
+    }
+
+    private static String hashOf(Bytes password) {
+        return AccessRules.NOTHING.withPassword(password).passwords().getFirst();
+    }
+
+    /// Compares a node's password with the published one, in words that reveal neither; empty if
+    /// one is missing, or if `ACL SETUSER` has replaced both.
+    public static Optional<String> standingOf(Bytes password, SharedSettings settings) {
+        String shared = hashIn(settings);
+        return password.isEmpty()
+                        || shared.isEmpty()
+                        || !settings.get(UserStore.PREFIX + Users.DEFAULT).isEmpty()
+                ? Optional.empty()
+                : Optional.of(shared.equals(hashOf(password)) ? "the one read last" : "another");
     }
 
     /// Keeps the setting current in the background, until the node ends.

@@ -1,5 +1,6 @@
 package dev.quorate.listener.client;
 
+import dev.quorate.transport.PemIdentity;
 import dev.quorate.types.SecretText;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -11,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +32,20 @@ public final class TlsFiles {
     private final Path key;
     private final @Nullable Path clientAuthority;
     private List<FileTime> versions;
-    private SslContext context;
+    private Loaded loaded;
+    private String lastFailure = "";
     private long checkedNanos = System.nanoTime();
+
+    private record Loaded(SslContext context, List<X509Certificate> chain) {
+        boolean isValidNow() {
+            try {
+                chain.getFirst().checkValidity();
+                return true;
+            } catch (CertificateException _) {
+                return false;
+            }
+        }
+    }
 
     private TlsFiles(Path certificate, Path key, @Nullable Path clientAuthority)
             throws IOException {
@@ -38,7 +53,7 @@ public final class TlsFiles {
         this.key = key;
         this.clientAuthority = clientAuthority;
         this.versions = versions();
-        this.context = load();
+        this.loaded = load();
     }
 
     /// Loads the files, which are in PEM format.
@@ -68,10 +83,11 @@ public final class TlsFiles {
         return times;
     }
 
-    private SslContext load() throws IOException {
+    private Loaded load() throws IOException {
         try {
+            PemIdentity identity = PemIdentity.read(certificate, key);
             SslContextBuilder builder =
-                    SslContextBuilder.forServer(certificate.toFile(), key.toFile())
+                    SslContextBuilder.forServer(identity.key(), identity.chain())
                             .sslProvider(SslProvider.JDK);
             if (clientAuthority != null) {
                 String trusted =
@@ -82,7 +98,7 @@ public final class TlsFiles {
                                         trusted.getBytes(StandardCharsets.ISO_8859_1)))
                         .clientAuth(ClientAuth.REQUIRE);
             }
-            return builder.build();
+            return new Loaded(builder.build(), identity.chain());
         } catch (IllegalArgumentException | SSLException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new IOException(
@@ -97,25 +113,42 @@ public final class TlsFiles {
     }
 
     /// The context for a new connection.
-    public synchronized SslContext context() {
+    public SslContext context() {
+        return current().context();
+    }
+
+    /// The certificates that a new connection gets.
+    public List<X509Certificate> chain() {
+        return current().chain();
+    }
+
+    private synchronized Loaded current() {
         if (System.nanoTime() - checkedNanos > CHECK_INTERVAL.toNanos()) {
             checkedNanos = System.nanoTime();
             reload();
         }
-        return context;
+        return loaded;
     }
 
-    /// Loads the files again if they have changed. Invalid ones are not used.
+    /// Loads the files again if they have changed. Invalid ones are not used, but tried again.
     public synchronized void reload() {
         try {
             List<FileTime> present = versions();
             if (!present.equals(versions)) {
+                Loaded next = load();
+                if (!next.isValidNow() && loaded.isValidNow()) {
+                    throw new IOException(certificate + " has expired, or is not valid yet");
+                }
                 versions = present;
-                context = load();
+                loaded = next;
+                lastFailure = "";
                 LOG.info("New certificate for Redis clients loaded from {}", certificate);
             }
         } catch (IOException e) {
-            LOG.error("Redis clients still get the earlier certificate: {}", e.toString());
+            if (!lastFailure.equals(e.toString())) {
+                lastFailure = e.toString();
+                LOG.error("Redis clients still get the earlier certificate: {}", lastFailure);
+            }
         }
     }
 }

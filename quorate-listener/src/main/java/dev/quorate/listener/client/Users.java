@@ -48,6 +48,7 @@ public final class Users {
     private volatile Map<String, String> stored = Map.of();
     private volatile AccessRules unstoredDefault = AccessRules.NOTHING;
     private volatile String restored = "";
+    private boolean hasWarned;
     private final AtomicLong revision = new AtomicLong();
 
     /// @param password of the user `default` while that is not stored; empty for none
@@ -73,11 +74,23 @@ public final class Users {
             Map<String, AccessRules> loaded = new TreeMap<>();
             loaded.put(DEFAULT, unstoredDefault);
             texts.forEach((name, rules) -> loaded.put(name, parsed(name, rules)));
+            warnIfIgnored(loaded.getOrDefault(DEFAULT, first));
             users = loaded;
             stored = Map.copyOf(texts);
             revision.incrementAndGet();
         }
         restored = restore;
+    }
+
+    private void warnIfIgnored(AccessRules rules) {
+        if (!hasWarned
+                && !password.isEmpty()
+                && (rules.hasNoPassword() || !rules.accepts(password))) {
+            hasWarned = true;
+            LOG.warn(
+                    "redis.password-file is ignored, because the user default was changed. Change"
+                            + " its password with ACL SETUSER default resetpass >PASSWORD");
+        }
     }
 
     /// These rules with this node's password, or else with that of another node.

@@ -34,9 +34,10 @@ final class IdentityProblems {
                             subject,
                             sentence,
                             "Stop one of the two processes: `quorate nodes` has the address of the"
-                                + " one that the cluster uses. If the other is still refused after"
-                                + " its restart, run `quorate nodes remove` for it, and let it join"
-                                + " with an empty directory.");
+                                + " one that the cluster uses. Never start the other again. Only if"
+                                + " the one that you keep is still refused after its restart, run"
+                                + " `quorate nodes remove`, and let it join with an empty"
+                                + " directory.");
             case EMPTIED ->
                     Kind.DIRECTORY_EMPTIED.warning(
                             subject,

@@ -337,6 +337,25 @@ class RequestsTest {
     }
 
     @Test
+    void aReplyWaitsForARouteToItsOrigin() {
+        // given a request from a node to which the leader has no route yet
+        cluster.runUntilLed();
+        NodeId follower = cluster.nodeWithRole(G1, RoleName.FOLLOWER);
+        NodeId leader = cluster.leader(follower, G1);
+        cluster.linkDown(leader, follower);
+        long write = cluster.submit(follower, G1, "a", Reach.FORWARD);
+        cluster.runMillis(50);
+        assertThat(cluster.outcome(write)).isEmpty();
+
+        // when it has one
+        cluster.deliver(leader, new NodeInput.LinkChanged(follower, true));
+        cluster.runMillis(5);
+
+        // then the reply arrives
+        assertThat(cluster.outcome(write)).get().isInstanceOf(Outcome.Applied.class);
+    }
+
+    @Test
     void requestsToAKilledLeaderAreSentToItsSuccessor() {
         // given requests to a leader that has crashed, whose link still seems to work
         cluster.runUntilLed();

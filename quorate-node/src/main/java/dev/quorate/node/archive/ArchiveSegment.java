@@ -171,6 +171,13 @@ public record ArchiveSegment(
                 Overflow.NONE);
     }
 
+    /// Whether it reaches a time after its start, and shows that nothing has changed then.
+    boolean lacksChangeAt(long micros) {
+        return !header.isGap()
+                && micros <= header.untilMicros - (overflow.parts() == 0 ? 0 : 1)
+                && changes.stream().noneMatch(change -> change.micros() == micros);
+    }
+
     /// What it has after a time in its range.
     ArchiveSegment after(long micros) {
         return new ArchiveSegment(

@@ -28,7 +28,7 @@ public final class SegmentFolder {
     /// How many names are held at a time. Credentials that cannot delete leave 86,400 a day.
     static final int LISTED_MAX = 100_000;
 
-    private static final int PAGE = 10_000;
+    static final int PAGE = 10_000;
 
     private final ObjectStore objects;
     private final Keyring keys;

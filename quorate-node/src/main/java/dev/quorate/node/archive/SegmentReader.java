@@ -28,6 +28,9 @@ public final class SegmentReader {
     /// The listed segments that may have changes after `micros`.
     private final NavigableSet<SegmentName> names = new TreeSet<>();
 
+    /// A complete listing that saves the first request of [#readPredecessor].
+    private @Nullable Set<SegmentName> unusedListing;
+
     private @Nullable SegmentName lastListed;
     private long micros;
 
@@ -140,6 +143,31 @@ public final class SegmentReader {
         reader.backup = backup;
         reader.isConfirmed = backup.markMicros() == 0;
         return reader;
+    }
+
+    /// Whether a segment covers a log time, but has no change at it. The last change of an idle
+    /// cluster may have left the retention, or have an old key; that does not count. Called first.
+    public boolean lacksChangeAt(long changeMicros) throws IOException {
+        for (int listings = 0; listings < LISTINGS_MAX; listings++) {
+            SegmentReader earlier = new SegmentReader(folder, source, changeMicros - 1, mayBePlain);
+            earlier.list(null);
+            boolean isReusable =
+                    earlier.names.size() < SegmentFolder.PAGE && changeMicros <= micros;
+            unusedListing = isReusable ? Set.copyOf(earlier.names) : null;
+            SegmentName name = earlier.candidate();
+            if (name == null) {
+                return false;
+            }
+            try {
+                ArchiveSegment found = source.read(name, mayBePlain);
+                if (found != null) {
+                    return found.lacksChangeAt(changeMicros);
+                }
+            } catch (BackupFailed _) {
+                return false;
+            }
+        }
+        return false;
     }
 
     /// Reads the segment that ends where this reader begins, so that the next one must follow it.
@@ -330,7 +358,11 @@ public final class SegmentReader {
     }
 
     private void list(@Nullable SegmentName after) throws IOException {
-        Set<SegmentName> found = after == null ? source.from(micros) : source.after(after);
+        Set<SegmentName> found = unusedListing;
+        unusedListing = null;
+        if (found == null) {
+            found = after == null ? source.from(micros) : source.after(after);
+        }
         if (after == null) {
             names.clear();
         }

@@ -140,9 +140,9 @@ final class FeedCursor {
             return false;
         }
         if (needsPredecessor) {
+            isUndone = position.lastChange() != 0 && segments.lacksChangeAt(position.lastChange());
             boolean isOfSegments = position.history() != 0 && position.backup().isEmpty();
             lacksPredecessor = !segments.readPredecessor() && isOfSegments;
-            isUndone = position.lastChange() != 0 && lacksChangeAt(position.lastChange());
             needsPredecessor = false;
         }
         ArchiveSegment segment = segments.next();
@@ -175,22 +175,6 @@ final class FeedCursor {
             overflowing = segment.overflow().parts() == 0 ? null : segment.outline();
         }
         return segment != null;
-    }
-
-    /// Whether a segment covers this log time, but has no change at it.
-    private boolean lacksChangeAt(long micros) throws IOException {
-        ArchiveSegment found;
-        try {
-            found =
-                    new SegmentReader(catalog.segments(), micros - 1, /* mayBePlain= */ false)
-                            .next();
-        } catch (BackupFailed _) {
-            // the last change of an idle cluster may have left the retention, or have an old key
-            return false;
-        }
-        return found != null
-                && found.changes().stream().noneMatch(change -> change.micros() == micros)
-                && (found.overflow().parts() == 0 || found.header().untilMicros() != micros);
     }
 
     private FeedTransaction nextWhole() {

@@ -14,6 +14,8 @@ import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -84,11 +86,10 @@ class SendingUpgradeTest {
         String[] arguments = {
             "-proc:none", "-cp", path, "-d", classes.toString(), source.toString()
         };
-        assertThat(
-                        ToolProvider.findFirst("javac")
-                                .orElseThrow()
-                                .run(System.out, System.err, arguments))
-                .isZero();
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        int status = ToolProvider.findFirst("javac").orElseThrow().run(out, out, arguments);
+        assertThat(status).as("%s", text).isZero();
         return classes.toUri().toURL();
     }
 

@@ -1,0 +1,84 @@
+package dev.quorate.node.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.node.Quorate;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.objects.DirectoryStore;
+import dev.quorate.node.objects.Keyring;
+import dev.quorate.service.Services;
+import dev.quorate.types.Bytes;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("full")
+class BackupCompletionTest {
+    private static final String ROWS = "vshard-0000-00000";
+
+    @TempDir private Path directory;
+
+    /// Rule A6: otherwise the only intact backup would be deleted.
+    @Test
+    void anOlderBackupIsDeletedOnlyAfterANewOneWasReadBack(@TempDir Path data) throws IOException {
+        Path old = write("20260105-030000", 1);
+        Path damaged = write("20260106-030000", 2);
+        Files.writeString(damaged.resolve(ROWS), "raws");
+        BackupCatalog catalog = new BackupCatalog(new DirectoryStore(directory), Keyring.NONE);
+        try (Quorate node = Quorate.startSingle(data, Services.of())) {
+            BackupCompletion completion =
+                    new BackupCompletion(hostOn(node, catalog), catalog, ArchiveTiming.DEFAULT);
+
+            assertThatThrownBy(() -> keepOnly(damaged, completion))
+                    .hasMessageContaining("could not be read back");
+            assertThat(old.resolve(ROWS)).exists();
+
+            keepOnly(write("20260107-030000", 3), completion);
+            assertThat(old.resolve(ROWS)).doesNotExist();
+        }
+    }
+
+    private static void keepOnly(Path backup, BackupCompletion completion) throws IOException {
+        StoredBackup stored = new StoredBackup(new DirectoryStore(backup), Keyring.NONE);
+        completion.keepLatest(stored, 1, /* isArchived= */ true, _ -> {});
+    }
+
+    private Path write(String name, long stampMicros) throws IOException {
+        Path folder = Files.createDirectory(directory.resolve(name));
+        String sums = StoredBackup.sumOf(Bytes.utf8("rows")) + "  " + ROWS + "\n";
+        Files.writeString(folder.resolve(ROWS), "rows");
+        Files.writeString(folder.resolve(StoredBackup.SUMS), sums);
+        String checksums = StoredBackup.sumOf(Bytes.utf8(sums));
+        BackupDescription description =
+                new BackupDescription(
+                        5, name, "c", 1, stampMicros, "", checksums, "", true, 0, new TreeMap<>());
+        Files.write(folder.resolve(BackupDescription.FILE), description.encode().toByteArray());
+        return folder;
+    }
+
+    @SuppressWarnings("deprecation") // wholeState is internal
+    private static ArchiveHost hostOn(Quorate node, BackupCatalog catalog) {
+        InvocationHandler calls =
+                (_, method, _) ->
+                        switch (method.getName()) {
+                            case "state" -> node.wholeState();
+                            case "drafts" ->
+                                    new ObjectDrafts(
+                                            catalog, Scheduler.system(), ArchiveTiming.DEFAULT);
+                            case "publish" -> null;
+                            default -> throw new UnsupportedOperationException(method.getName());
+                        };
+        return (ArchiveHost)
+                Proxy.newProxyInstance(
+                        ArchiveHost.class.getClassLoader(),
+                        new Class<?>[] {ArchiveHost.class},
+                        calls);
+    }
+}

@@ -1,7 +1,7 @@
 package dev.quorate.raft;
 
-/// Measures how long the journal takes to make a write of this replica durable. Election timeouts
-/// are extended by this time, because each step of an election ends with a write.
+/// Measures how long the journal takes to make a write of a replica durable. Election timeouts are
+/// extended by this time, because each step of an election ends with a write.
 final class DiskPace {
     /// Two forces of 2 s: the one in progress when the write arrived, and its own. A longer time
     /// means that the process was suspended, not that the disk is slow.

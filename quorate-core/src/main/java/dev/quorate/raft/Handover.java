@@ -38,12 +38,13 @@ final class Handover {
         return nowNanos - deadlineNanos >= (follows ? 0 : writesNanos);
     }
 
-    /// Gives a follower that was just asked the time for its whole campaign, even with a slow disk.
-    /// A stalled leader gains nothing by continuing, and its next entry would make the follower
-    /// lose.
-    void awaitCampaign(long nowNanos, long electionNanos) {
-        deadlineNanos = nowNanos + Math.max(deadlineNanos - nowNanos, electionNanos);
-        writesNanos = Math.max(writesNanos, 4 * electionNanos);
+    /// Gives a follower that was just asked the time for its whole campaign. The leader's next
+    /// entry would make the follower lose, and leave the group without a leader.
+    ///
+    /// @param writeNanos the time to allow for one write of the follower
+    void awaitCampaign(long nowNanos, long writeNanos) {
+        deadlineNanos = nowNanos + Math.max(deadlineNanos - nowNanos, writeNanos);
+        writesNanos = Math.max(writesNanos, 4 * writeNanos);
     }
 
     /// Whether to ask the follower to campaign now; true once.

@@ -278,9 +278,14 @@ final class LeaderProtocol {
         replication.flush(now, leader, out);
         Handover handover = leader.handover();
         if (handover != null && handover.mustAsk(log.lastIndex())) {
-            if (replica.stalls().isApplyStalled()) {
-                handover.awaitCampaign(now.nanos(), replica.electionTimer().electionNanos());
-            }
+            // The follower's vote may wait for an fsync in progress. A stalled leader gains nothing
+            // by continuing, so it allows the longest time.
+            long longestNanos = replica.electionTimer().electionNanos();
+            handover.awaitCampaign(
+                    now.nanos(),
+                    replica.stalls().isApplyStalled()
+                            ? longestNanos
+                            : Math.min(longestNanos, 2 * handover.follower().paceNanos()));
             leader.lease().end();
             out.emit(
                     new RaftEffect.Send(

@@ -73,6 +73,9 @@ final class Progress {
     /// When `matchIndex` last rose. It shows that the follower's disk works.
     private long acceptedNanos;
 
+    /// Times appends until their acknowledgement, by their last index.
+    private final DiskPace pace = new DiskPace();
+
     // ---- contact, for check-quorum, ReadIndex and leases ----
 
     /// When the follower last replied. It also begins anew at the election and after a sleep.
@@ -158,6 +161,11 @@ final class Progress {
     /// The group was asleep, so that the follower's silence does not count.
     void resumed(long nowNanos) {
         heardNanos = nowNanos;
+    }
+
+    /// How long the follower took to acknowledge a recent append: a round trip and an fsync.
+    long paceNanos() {
+        return pace.nanos();
     }
 
     /// Whether the follower has answered this leader, most recently at `sinceNanos` or later.
@@ -257,6 +265,9 @@ final class Progress {
 
     /// Records that an append which ends at `lastIndex` was sent.
     void sent(long lastIndex, int bytes, long nowNanos) {
+        if (lastIndex > matchIndex) {
+            pace.writing(lastIndex, nowNanos);
+        }
         if (mode == Mode.PROBE) {
             probeSent = true;
             probeEnd = lastIndex;
@@ -280,6 +291,7 @@ final class Progress {
             matchRound = latestRound;
             acceptedNanos = nowNanos;
             progressedNanos = nowNanos;
+            pace.persisted(match, nowNanos);
         }
         if (mode == Mode.PROBE || (mode == Mode.SNAPSHOT && needsNoSnapshot(compacted, nowNanos))) {
             followsSnapshot |= mode == Mode.SNAPSHOT;

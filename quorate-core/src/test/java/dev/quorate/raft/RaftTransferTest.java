@@ -94,6 +94,29 @@ class RaftTransferTest {
     }
 
     @Test
+    void aLeaderWaitsForTheCampaignOfASuccessorWithASlowerDisk() {
+        // given a successor that has needed three heartbeats for the last entry
+        leader.propose("a").persistAll();
+        leader.step(new RaftInput.Transfer(N2.replica()));
+        for (int i = 0; i < 3; i++) {
+            leader.timeout();
+            leader.receive(N2, new HeartbeatReply(1, 0));
+        }
+        leader.receive(N2, new AppendAccepted(1, 2, 0));
+        assertThat(leader.sentTo(N2)).contains(new TimeoutNow(1));
+
+        // when it writes its vote, and therefore no longer answers
+        int beats = 0;
+        for (; beats < 40 && !leader.raft.takesProposals(); beats++) {
+            leader.timeout();
+            leader.receive(N3, new HeartbeatReply(1, 0));
+        }
+
+        // then the leader waits for several such writes, but not for ever
+        assertThat(beats).isBetween(12, 20);
+    }
+
+    @Test
     void aTransferTargetCampaignsAtOnceAndGetsVotesDespiteALeader() {
         // given a follower of N2
         RaftDriver follower = RaftDriver.fresh();

@@ -71,6 +71,10 @@ public enum BankScenario implements CountingScenario {
         SimArchive.Backup backup = archive.stop();
         bank.stop();
         bank.cluster.simulation().heal();
+        if (isCalm && bank.cluster.isHarsh()) {
+            // the archive has not asked the new group for anything yet
+            new MoveOperator(bank).moveAfterCancellation();
+        }
         // merges wait for the archive, which is checked after the last write
         archive.resume();
         bank.cluster.await(

@@ -145,7 +145,22 @@ final class CutLinksRun {
             heal();
         }
         clients.forEach(client -> client.isStopped = true);
+        requireHeldReplies();
         return simulation.settle();
+    }
+
+    /// A leader's connections close while those towards it work. Its peers see no broken link, so
+    /// its replies must wait for the new connections.
+    private void requireHeldReplies() {
+        simulation.run(SWITCH);
+        GroupId group = new GroupId(1);
+        NodeId leader = simulation.leader(group).orElse(nodes.getFirst());
+        NodeId origin = random.pick(nodes.stream().filter(one -> !one.equals(leader)).toList());
+        routes.close(leader, origin);
+        PatientClient client = new PatientClient(origin, group);
+        client.isStopped = true;
+        client.read(round);
+        simulation.runUntil("a reply that had no route", () -> client.served == round, GIVE_UP);
     }
 
     /// Cuts each link with some chance, and at least one.

@@ -4,6 +4,7 @@ import dev.quorate.kvsim.ArchiveScenario;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.MoveOperator;
 import dev.quorate.kvsim.cluster.StoreMachine;
+import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.BackupVerification;
@@ -319,6 +320,11 @@ public final class ArchiveRun {
         await("the reader", () -> reader.hasReached(endMicros) ? "" : "it lags");
         reader.require(restored);
         requireReports();
+        if (hasLocationFaults) {
+            StoreProcess process = Objects.requireNonNull(bank.anyProcess());
+            reader.requireRefusalWithoutSegments(
+                    bucket, process, Objects.requireNonNull(hosts.get(process.id))::feedOf);
+        }
     }
 
     /// Rule A11. The cluster may not have noticed the latest damage yet.

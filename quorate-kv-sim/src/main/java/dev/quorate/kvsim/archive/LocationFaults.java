@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 
 /// What operators and other programs do to the location of an archive.
 final class LocationFaults {
-    private static final String SEGMENTS = SegmentFolder.NAME + "/0";
+    static final String SEGMENTS = SegmentFolder.NAME + "/0";
     private static final String RENAMED = "before-upgrade/";
 
     private final ArchiveRun run;

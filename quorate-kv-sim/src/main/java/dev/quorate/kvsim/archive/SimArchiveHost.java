@@ -55,19 +55,23 @@ final class SimArchiveHost implements ArchiveHost {
     SimArchiveHost(ArchiveRun run, StoreProcess process) {
         this.run = run;
         this.process = process;
-        feed =
-                new ArchiveFeed(
-                        process.node::metadata,
-                        this::open,
-                        new ReplicaQueries(process.node::group, process, process.id),
-                        run.timing,
-                        PIECE_BYTES);
+        feed = feedOf(run.bucket);
         process.after(
                 LOOK_NANOS,
                 () -> {
                     new BackupDriver(this, run.timing).start();
                     followSetting();
                 });
+    }
+
+    /// A feed of this node without cached cursors.
+    ArchiveFeed feedOf(SimBucket bucket) {
+        return new ArchiveFeed(
+                process.node::metadata,
+                _ -> new BackupCatalog(bucket.of(process), run.keys),
+                new ReplicaQueries(process.node::group, process, process.id),
+                run.timing,
+                PIECE_BYTES);
     }
 
     private void followSetting() {

@@ -75,6 +75,14 @@ final class SimBucket {
         return Objects.requireNonNull(objects.remove(path)).content();
     }
 
+    /// A bucket without faults that has the present objects, except some.
+    SimBucket copyWithout(Predicate<String> isLost) {
+        SimBucket copy = new SimBucket(cluster);
+        copy.objects.putAll(objects);
+        copy.objects.keySet().removeIf(isLost);
+        return copy;
+    }
+
     /// Adds or replaces an object in the same way.
     void put(String path, Bytes content) {
         objects.put(path, new Stored(content, cluster.simulation().trueTimeMicros()));

@@ -123,6 +123,34 @@ final class SimFeedReader {
                 && Long.parseLong(position.replaceFirst("\\..*", "")) > micros;
     }
 
+    /// Rule A7: the present position is refused once the segments that led to it are lost, because
+    /// those of a clone may have been among them.
+    ///
+    /// @param feedOf a feed without cached cursors, of the given process
+    void requireRefusalWithoutSegments(
+            SimBucket bucket, StoreProcess process, Function<SimBucket, ArchiveFeed> feedOf) {
+        String reached = position;
+        // positions of earlier cluster versions, and those within a backup, have nothing to check
+        if (!reached.matches("\\d+\\..*")) {
+            return;
+        }
+        ArchiveFeed feed =
+                feedOf.apply(bucket.copyWithout(path -> path.startsWith(LocationFaults.SEGMENTS)));
+        String[] missing = {"the feed has not replied"};
+        process.spawn(() -> {
+            try {
+                missing[0] =
+                        "it gives " + feed.read(reached, _ -> true, Duration.ZERO, () -> false);
+            } catch (ChangesGoneException _) {
+                missing[0] = "";
+            } catch (IOException failed) {
+                missing[0] = failed.toString();
+            }
+        });
+        bank.cluster.await("the refusal of " + reached, ArchiveRun.BOUND, () -> missing[0]);
+        bank.count("refused positions");
+    }
+
     void require(FollowedBank expected) {
         if (!state.balances().equals(expected.balances())
                 || !state.hashes().equals(expected.hashes())) {

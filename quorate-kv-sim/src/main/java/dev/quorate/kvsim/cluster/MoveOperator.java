@@ -13,13 +13,18 @@ import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.ReplicaId;
 import dev.quorate.types.VShardId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /// Moves vShards and leaders at random, creates and merges groups, and cancels moves.
 public final class MoveOperator {
+    /// Enough for one step of an operator in a cluster without faults.
+    private static final Duration STEP = Duration.ofMillis(800);
+
     private final SimProgram program;
     private final SimCluster cluster;
     private final Prng random;
@@ -59,6 +64,27 @@ public final class MoveOperator {
                         () -> cancel(vshard));
             }
         }
+    }
+
+    /// Creates a group, cancels the first move to it before it has received anything, and moves the
+    /// vShard again. A step that the cluster rejects is not repeated.
+    public void moveAfterCancellation() {
+        MetadataView view = Objects.requireNonNull(cluster.view());
+        NodeId node = program.nodes().getFirst();
+        GroupId target = view.routing().nextGroup();
+        cluster.propose(node, creation(view));
+        cluster.simulation().run(STEP);
+        VShardId vshard = random.pick(program.vshards());
+        GroupId source = Objects.requireNonNull(view.routing().groupOf(vshard));
+        MetadataEntry prepare =
+                new VShardMove.Prepare(vshard, source, target, VShardMove.PAUSE_MICROS);
+        program.nodes().forEach(one -> cluster.prolong(one, source, STEP.toNanos() / 2));
+        cluster.propose(node, prepare);
+        cluster.simulation().run(STEP.dividedBy(10));
+        cancel(vshard);
+        cluster.simulation().run(STEP);
+        cluster.propose(node, prepare);
+        cluster.simulation().run(STEP);
     }
 
     /// Creates a group. The allocation rejects a second entry from the same view, which would

@@ -301,6 +301,13 @@ public final class SimRoutes {
         blocked.computeIfAbsent(from, _ -> new ArrayList<>()).add(to);
     }
 
+    /// Closes the connection that `from` has dialled to `to`. It is dialled again within a second.
+    public void close(NodeId from, NodeId to) {
+        RoutingProcess process = Objects.requireNonNull(processes.get(from));
+        process.links.remove(to);
+        process.router.linkDown(process.nanos(), to, "it was closed");
+    }
+
     /// Fills the queues in which a node relays frames, for a while.
     public void congest(NodeId relay, long nanos) {
         world.event(0, relay + " drops relayed frames for " + nanos + " ns");

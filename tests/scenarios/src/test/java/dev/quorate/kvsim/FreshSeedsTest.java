@@ -129,6 +129,7 @@ class FreshSeedsTest {
                             "foreign segments",
                             "foreign backups",
                             "renamed backups",
+                            "refused positions",
                             "refused clusters"),
                     new Coverage(
                             "bank.*",

@@ -1,6 +1,5 @@
 package dev.quorate.core;
 
-import static dev.quorate.raft.RaftConfig.Timing.CLOCK_DRIFT_PERCENT_MAX;
 import static dev.quorate.raft.RaftConfig.Timing.CLOCK_SKEW_MICROS_MAX;
 
 import dev.quorate.metadata.MetadataView;
@@ -100,26 +99,23 @@ final class Clocks {
         return (estimate.known() && !hasJumpedAhead) || !tooOld.isEmpty();
     }
 
-    /// The correction if the later of two middle clocks is right. Log time jumps there when a
-    /// further node confirms that clock.
-    long latestCorrectionMicros() {
-        return estimate.correctionMicros() + doubtMicros;
+    /// The estimate at the last step.
+    ClusterClock clusterClock() {
+        return new ClusterClock(last, estimate.correctionMicros(), doubtMicros);
     }
 
     /// Detects jumps of the wall clock; called at every step.
     void detectJump() {
         Moment now = turn.now();
-        long ranMicros = (now.nanos() - last.nanos()) / 1_000;
-        long outran = now.wallMicros() - last.wallMicros() - ranMicros;
+        Moment before = last;
+        long outran = ClusterClock.gainMicros(before, now);
         last = now;
         if (differs(outran)) {
             samples.clear();
             hasJumpedAhead |= outran > 0;
             jumpedNanos = now.nanos();
             nextNanos = now.nanos();
-            // after a long pause, a fast monotonic clock looks like a wall clock that was set back
-            boolean mayBeDrift = outran < 0 && -outran <= ranMicros * CLOCK_DRIFT_PERCENT_MAX / 100;
-            long correction = estimate.correctionMicros() - (mayBeDrift ? 0 : outran);
+            long correction = estimate.correctionMicros() - ClusterClock.jumpMicros(before, now);
             publish(new RaftInput.Clock(correction, estimate.off(), estimate.known()));
         }
     }
@@ -284,7 +280,7 @@ final class Clocks {
         }
     }
 
-    private static boolean differs(long micros) {
+    static boolean differs(long micros) {
         return micros > CLOCK_SKEW_MICROS_MAX || micros < -CLOCK_SKEW_MICROS_MAX;
     }
 }

@@ -223,16 +223,9 @@ public final class NodeCore {
         return metadata.view();
     }
 
-    /// What must be added to this node's wall clock to get the cluster's time (rule R14); 0 while
-    /// the clock agrees with most of its peers'.
-    public long clockCorrectionMicros() {
-        return clocks.estimate().correctionMicros();
-    }
-
-    /// Like [#clockCorrectionMicros], but larger while too few nodes reply to decide between two
-    /// clocks.
-    public long latestClockCorrectionMicros() {
-        return clocks.latestCorrectionMicros();
+    /// This node's estimate of the cluster's time (rule R14).
+    public ClusterClock clusterClock() {
+        return clocks.clusterClock();
     }
 
     /// Status of every replica of this node, for display.

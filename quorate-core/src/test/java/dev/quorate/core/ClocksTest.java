@@ -163,11 +163,24 @@ class ClocksTest {
         pass(1_000_000);
         ask(3, HOUR_MICROS, null);
         assertThat(clocks.estimate().correctionMicros()).isZero();
-        assertThat(clocks.latestCorrectionMicros()).isEqualTo(HOUR_MICROS);
+        assertThat(clocks.clusterClock().latestMicros(turn.now()))
+                .isEqualTo(wallMicros + HOUR_MICROS);
 
         pass(1_000_000);
         ask(3, HOUR_MICROS, 0L);
-        assertThat(clocks.latestCorrectionMicros()).isZero();
+        assertThat(clocks.clusterClock().latestMicros(turn.now())).isEqualTo(wallMicros);
+    }
+
+    @Test
+    void aJumpAfterTheLastStepDoesNotMoveTheTimeOfOtherThreads() {
+        ask(3, 0L, 0L);
+        ClusterClock published = clocks.clusterClock();
+        long laterNanos = turn.now().nanos() + 7_000;
+
+        for (long jump : List.of(0L, HOUR_MICROS, -HOUR_MICROS)) {
+            assertThat(published.micros(new Moment(laterNanos, wallMicros + 7 + jump)))
+                    .isEqualTo(wallMicros + 7);
+        }
     }
 
     @Test

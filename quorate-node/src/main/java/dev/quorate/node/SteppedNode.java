@@ -63,8 +63,8 @@ public final class SteppedNode implements Cluster {
     private @Nullable EntityHost entities;
     private @Nullable RemoteParts remote;
     private long bootEpoch;
-    private LongSupplier correctionMicros = () -> 0;
-    private LongSupplier latestCorrectionMicros = () -> 0;
+    private @Nullable LongSupplier clusterMicros;
+    private @Nullable LongSupplier latestMicros;
     private ClientNode.Versions versions = ClientNode.Versions.ALL;
 
     /// Creates the client side of a node that has just started.
@@ -156,8 +156,8 @@ public final class SteppedNode implements Cluster {
     /// Uses the core's estimates of the cluster's time, as a real node does. Without this, the
     /// node's own wall clock counts.
     public void useClusterTime(LongSupplier clusterMicros, LongSupplier latestMicros) {
-        correctionMicros = () -> clusterMicros.getAsLong() - scheduler.wallMicros();
-        latestCorrectionMicros = () -> latestMicros.getAsLong() - scheduler.wallMicros();
+        this.clusterMicros = clusterMicros;
+        this.latestMicros = latestMicros;
     }
 
     /// The state of group 0 that this node has applied.
@@ -303,13 +303,13 @@ public final class SteppedNode implements Cluster {
         }
 
         @Override
-        public long clockCorrectionMicros() {
-            return correctionMicros.getAsLong();
+        public long clusterMicros() {
+            return clusterMicros == null ? scheduler.wallMicros() : clusterMicros.getAsLong();
         }
 
         @Override
-        public long latestClockCorrectionMicros() {
-            return latestCorrectionMicros.getAsLong();
+        public long latestMicros() {
+            return latestMicros == null ? scheduler.wallMicros() : latestMicros.getAsLong();
         }
 
         @Override

@@ -24,6 +24,7 @@ final class ClusterMap {
     private long logMicros;
     private long protocol;
     private @Nullable ClientTime received;
+    private boolean isTimeDoubted;
 
     private record Range(long lastSlot, String address) {}
 
@@ -53,6 +54,7 @@ final class ClusterMap {
         protocol = Math.max(protocol, info.at(0).number());
         cluster = id;
         received = now;
+        isTimeDoubted = false;
         ranges = isBrief ? ranges : next;
         addresses = List.copyOf(all);
     }
@@ -72,7 +74,12 @@ final class ClusterMap {
 
     /// Whether [#logMicros] is recent enough for the expiry of a write.
     boolean hasLogTime(ClientTime now) {
-        return received != null && now.nanosSince(received) < AGE_NANOS_MAX;
+        return received != null && !isTimeDoubted && now.nanosSince(received) < AGE_NANOS_MAX;
+    }
+
+    /// A node disagrees with [#logMicros], so the next write must ask for it again.
+    void doubtLogTime() {
+        isTimeDoubted = true;
     }
 
     /// An estimate that does not depend on the setting of this machine's clock (rule C1).

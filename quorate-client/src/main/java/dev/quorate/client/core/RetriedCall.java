@@ -25,6 +25,11 @@ public final class RetriedCall {
     /// How long after the deadline a write may still be applied; covers the error of log time.
     private static final long GRACE_MICROS = 5_000_000;
 
+    /// Part of a node's refusal of an expiry that is minutes from its own time. That node, or the
+    /// one that gave this client the log time, has started with a wrong clock and not compared it
+    /// yet.
+    private static final String WRONG_EXPIRY = "the expiry of the id";
+
     private static final List<String> RESULTS =
             List.of("REFUSED", "FAILED", "ENDED", "RELEASED", "COMPACTED");
     static final List<String> RETRIED =
@@ -170,6 +175,16 @@ public final class RetriedCall {
         return true;
     }
 
+    /// Lets the next attempt take a new id. No attempt with the present one may have been applied.
+    private void forgetIdentity() {
+        identity = List.of();
+        if (place != null) {
+            place.close();
+            place = null;
+            core.series.hurry();
+        }
+    }
+
     private List<String> words(boolean asksForKey) {
         List<String> words = new ArrayList<>(command.words());
         words.addAll(identity);
@@ -218,6 +233,12 @@ public final class RetriedCall {
                 end(new CallEnd.Replied(reply, time, connection.address));
             } else if (RETRIED.contains(error.code())) {
                 retry(connection.address + ": " + error.message(), error.code().equals("UNKNOWN"));
+            } else if (!identity.isEmpty() && error.message().contains(WRONG_EXPIRY)) {
+                core.connections.map.doubtLogTime();
+                if (doubt == null && inFlight.isEmpty()) {
+                    forgetIdentity();
+                }
+                retry(connection.address + ": " + error.message(), /* mayBeApplied= */ false);
             } else {
                 core.connections.refreshSoon();
                 fail(error.code(), error.message());
@@ -238,12 +259,8 @@ public final class RetriedCall {
             doubt = doubt == null && mayBeApplied ? cause : doubt;
             avoided = connection.address;
             if (doubt == null && inFlight.isEmpty() && own != null) {
-                // no attempt with this number is applied, and an open one would hold back later
-                // results
-                own.close();
-                place = null;
-                identity = List.of();
-                core.series.hurry();
+                // an open number would hold back later results
+                forgetIdentity();
             }
             if (core.timers.nanos() - time.nanos() >= limitNanos) {
                 limitNanos = Math.min(2 * limitNanos, LIMIT_NANOS_MAX);

@@ -29,6 +29,7 @@ class ClientCoreTest {
     private String hello = "%0\r\n";
     private String cluster = "c1";
     private int protocol = 1;
+    private long logMicros = LOG_MICROS;
     private String slots = "*0\r\n";
     private ClientTime now = new ClientTime(Long.MAX_VALUE - SECOND, 5);
     private ClientCore core = clientOf("a:1", "b:1");
@@ -60,14 +61,7 @@ class ClientCoreTest {
             stream.add(bytes, bytes.length);
             List<String> words = stream.next().items().stream().map(RespValue::text).toList();
             String info =
-                    "*4\r\n:"
-                            + protocol
-                            + "\r\n+"
-                            + cluster
-                            + "\r\n:"
-                            + LOG_MICROS
-                            + "\r\n"
-                            + slots;
+                    "*4\r\n:" + protocol + "\r\n+" + cluster + "\r\n:" + logMicros + "\r\n" + slots;
             if (words.get(0).equals("Q.TAG") && !words.get(2).equals("Q.INFO")) {
                 sent.add(
                         new Sent(
@@ -203,6 +197,41 @@ class ClientCoreTest {
         }
         assertThat(ends.get(0)).isEqualTo(new CallEnd.NotApplied("INVALID", "EXPIRED too late"));
         assertThat(ends.get(1)).isInstanceOf(CallEnd.InDoubt.class);
+    }
+
+    @Test
+    void anExpiryFromANodeWithAWrongClockIsReplaced() {
+        for (protocol = 1; protocol <= 2; protocol++) {
+            core = clientOf("a:1", "b:1");
+            logMicros = LOG_MICROS + 3_600_000_000L;
+            write("k");
+            Sent first = last();
+            logMicros = LOG_MICROS;
+
+            reply(first, "-INVALID MALFORMED the expiry of the id is more than five minutes ahead");
+            pass(100);
+
+            assertThat(last().address()).isNotEqualTo(first.address());
+            assertThat(Long.parseLong(last().words().get(6 + protocol)))
+                    .isBetween(LOG_MICROS, LOG_MICROS + 15_000_000);
+            reply(last(), "+5");
+        }
+        assertThat(ends).hasSize(2).allMatch(CallEnd.Replied.class::isInstance);
+    }
+
+    @Test
+    void aWriteInDoubtKeepsItsIdWhenANodeWithAWrongClockRefusesIt() {
+        write("k");
+        Sent first = last();
+        reply(first, "-UNKNOWN link broke");
+        pass(100);
+
+        reply(last(), "-INVALID EXPIRED the expiry of the id has passed");
+        pass(100);
+
+        assertThat(sent).hasSize(3);
+        assertThat(last().words().subList(0, 8)).isEqualTo(first.words().subList(0, 8));
+        assertThat(ends).isEmpty();
     }
 
     @Test

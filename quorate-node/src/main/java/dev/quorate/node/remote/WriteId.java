@@ -68,6 +68,8 @@ public record WriteId(long high, long low, long number, long expiresAtMicros, St
         return new WriteId(origin.high, origin.low, number, expiresAtMicros, sender);
     }
 
+    /// Clients retry on another node if the sentence has the words "the expiry of the id".
+    ///
     /// @throws RemoteError if the expiry is not in the next five minutes
     void requireLife(long logMicros) {
         if (expiresAtMicros > logMicros + LIFE_MICROS_MAX) {

@@ -197,13 +197,13 @@ public final class MetadataPort
     @Override
     public long nowMicros() {
         RequestGateway open = gateway;
-        return scheduler().wallMicros() + (open == null ? 0 : open.clockCorrectionMicros());
+        return open == null ? scheduler().wallMicros() : open.clusterMicros();
     }
 
     @Override
     public long latestMicros() {
         RequestGateway open = gateway;
-        return scheduler().wallMicros() + (open == null ? 0 : open.latestClockCorrectionMicros());
+        return open == null ? scheduler().wallMicros() : open.latestMicros();
     }
 
     @Override

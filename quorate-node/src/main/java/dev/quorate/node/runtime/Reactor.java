@@ -1,6 +1,7 @@
 package dev.quorate.node.runtime;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.core.ClusterClock;
 import dev.quorate.core.GroupStatus;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEffect;
@@ -63,8 +64,7 @@ public final class Reactor implements RequestQueue {
     private volatile boolean ended;
     private volatile @Nullable CoordinatorListener coordinated;
     private volatile List<GroupStatus> groups = List.of();
-    private volatile long clockCorrectionMicros;
-    private volatile long latestClockCorrectionMicros;
+    private volatile ClusterClock clock;
     private volatile ClusterLoad load = ClusterLoad.UNKNOWN;
     private volatile TransactionStatus transactions = TransactionStatus.NONE;
     private volatile long turnBeganNanos = System.nanoTime();
@@ -99,6 +99,7 @@ public final class Reactor implements RequestQueue {
 
     private Reactor(NodeCore core, Parts parts) {
         this.core = core;
+        clock = core.clusterClock();
         this.timed = new TimedCore(core, Reactor::now, this::execute);
         this.parts = parts;
     }
@@ -148,15 +149,14 @@ public final class Reactor implements RequestQueue {
         return groups;
     }
 
-    /// Offset from this node's wall clock to the cluster's time; at most a second old.
     @Override
-    public long clockCorrectionMicros() {
-        return clockCorrectionMicros;
+    public long clusterMicros() {
+        return clock.micros(now());
     }
 
     @Override
-    public long latestClockCorrectionMicros() {
-        return latestClockCorrectionMicros;
+    public long latestMicros() {
+        return clock.latestMicros(now());
     }
 
     /// The cluster's load, if this node leads group 0; at most a second old.
@@ -258,6 +258,7 @@ public final class Reactor implements RequestQueue {
         int inputs = takeCompletions() + takePeers() + takeClients();
         boolean due = timed.wake();
         timed.flush();
+        clock = core.clusterClock();
         if (core.view().index() > metadataIndex) {
             publish(core.view()); // entries that change nothing emit no MetadataChanged
         }
@@ -268,8 +269,6 @@ public final class Reactor implements RequestQueue {
             publishGroups();
         }
         if (second) {
-            clockCorrectionMicros = core.clockCorrectionMicros();
-            latestClockCorrectionMicros = core.latestClockCorrectionMicros();
             load = core.load();
             transactions = core.transactions();
         }
@@ -381,7 +380,7 @@ public final class Reactor implements RequestQueue {
     private void reply(long requestId, Outcome outcome) {
         ClientRequest request = pending.remove(requestId);
         if (request != null) {
-            writeTimer.answered(request, outcome, clockCorrectionMicros);
+            writeTimer.answered(request, outcome, clock.correctionMicros());
             answered.add(new Answered(request, outcome));
         }
     }

@@ -97,13 +97,13 @@ public final class RequestGateway {
                 /* awaitsResults= */ true);
     }
 
-    /// Offset from this node's wall clock to the cluster's time.
-    long clockCorrectionMicros() {
-        return reactor.clockCorrectionMicros();
+    /// The cluster's time, in microseconds since the epoch.
+    long clusterMicros() {
+        return reactor.clusterMicros();
     }
 
-    long latestClockCorrectionMicros() {
-        return reactor.latestClockCorrectionMicros();
+    long latestMicros() {
+        return reactor.latestMicros();
     }
 
     /// The node's boundary around the application's code.

@@ -12,13 +12,11 @@ public interface RequestQueue {
     /// Cancels a request for which its client no longer waits.
     void cancel(long requestId);
 
-    /// Offset from this node's wall clock to the cluster's time.
-    long clockCorrectionMicros();
+    /// See [dev.quorate.core.ClusterClock#micros].
+    long clusterMicros();
 
-    /// See [dev.quorate.core.NodeCore#latestClockCorrectionMicros].
-    default long latestClockCorrectionMicros() {
-        return clockCorrectionMicros();
-    }
+    /// See [dev.quorate.core.ClusterClock#latestMicros].
+    long latestMicros();
 
     /// The scheduler whose clock measures the deadlines of requests.
     default Scheduler scheduler() {

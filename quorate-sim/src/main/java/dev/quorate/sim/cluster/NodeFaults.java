@@ -1,5 +1,6 @@
 package dev.quorate.sim.cluster;
 
+import dev.quorate.raft.RaftConfig;
 import dev.quorate.sim.world.SimClock;
 import dev.quorate.sim.world.World;
 import dev.quorate.types.NodeId;
@@ -60,7 +61,15 @@ public final class NodeFaults {
     public void jumpClock(long micros) {
         world.clockJumped(id);
         event("wall clock jumps by " + micros + " µs");
+        long beforeMicros = node.clusterMicros();
         clock.jump(micros);
+        // rule R14 holds for other threads too, which read the time before the core's next step
+        long movedMicros = Math.abs(node.clusterMicros() - beforeMicros);
+        if (node.hasCore()
+                && !processPause.isPaused()
+                && movedMicros > 2 * RaftConfig.Timing.CLOCK_SKEW_MICROS_MAX) {
+            throw world.unsafe("the cluster's time on " + id + " has jumped with its wall clock");
+        }
     }
 
     /// Changes the speed of the monotonic clock.

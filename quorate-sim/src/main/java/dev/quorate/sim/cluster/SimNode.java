@@ -533,12 +533,16 @@ public final class SimNode implements SimNetwork.Endpoint {
 
     /// The wall clock, corrected by those of the other nodes.
     public long clusterMicros() {
-        return now().wallMicros() + (core == null ? 0 : core.clockCorrectionMicros());
+        return core == null ? now().wallMicros() : core.clusterClock().micros(now());
+    }
+
+    boolean hasCore() {
+        return core != null;
     }
 
     /// The same by the later clock, where the nodes are evenly divided.
     public long latestMicros() {
-        return now().wallMicros() + (core == null ? 0 : core.latestClockCorrectionMicros());
+        return core == null ? now().wallMicros() : core.clusterClock().latestMicros(now());
     }
 
     public NodeId id() {

@@ -10,6 +10,7 @@ import dev.quorate.types.ClusterId;
 import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -152,6 +153,15 @@ public final class InitCommand implements Callable<Integer> {
             return 0;
         } catch (IllegalArgumentException | ConfigRefused | StartRefused e) {
             throw new CommandFailure("No cluster was created: " + e.getMessage() + ".", e);
+        } catch (FileSystemException explainedByMain) {
+            throw explainedByMain;
+        } catch (IOException e) {
+            String remedy =
+                    authority == null && Files.exists(ca.resolve("ca.key"))
+                            ? " An earlier cluster has left that CA and may still need it: choose"
+                                    + " another --dir."
+                            : "";
+            throw new CommandFailure("No cluster was created: " + e.getMessage() + "." + remedy, e);
         }
     }
 

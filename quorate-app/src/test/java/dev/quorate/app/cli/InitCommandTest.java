@@ -37,7 +37,16 @@ class InitCommandTest {
         ClusterCa.create(new ClusterId(1, 2)).save(other);
 
         assertThat(init(other)).isNotZero();
-        assertThat(err.toString()).contains("not the root of cluster");
+        assertThat(err.toString()).contains("not the root of cluster").doesNotContain("unexpected");
+    }
+
+    @Test
+    void theAuthorityOfAnEarlierInitIsExplained() throws IOException {
+        assertThat(init(null)).isZero();
+        Files.move(directory.resolve("cluster/node-1"), directory.resolve("deployed"));
+
+        assertThat(init(null)).isNotZero();
+        assertThat(err.toString()).contains("choose another --dir").hasLineCount(1);
     }
 
     @Test

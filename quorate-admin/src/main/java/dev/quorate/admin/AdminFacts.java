@@ -7,6 +7,7 @@ import dev.quorate.admin.metrics.DiskUsage;
 import dev.quorate.admin.metrics.ResourceUsage;
 import dev.quorate.node.health.HostFacts;
 import java.nio.file.Path;
+import java.util.List;
 
 /// What the admin interface adds to the health report of its node.
 record AdminFacts(Path directory, BackupJobs backups, ClientListener clients, ResourceUsage usage)
@@ -21,6 +22,11 @@ record AdminFacts(Path directory, BackupJobs backups, ClientListener clients, Re
                 clients.security(),
                 jobs(),
                 usage.resources(directory));
+    }
+
+    @Override
+    public List<String> troubles() {
+        return clients.troubles();
     }
 
     @Override

@@ -46,6 +46,11 @@ public interface ClientListener {
         return List.of();
     }
 
+    /// See [HostFacts.Source#troubles].
+    default List<String> troubles() {
+        return List.of();
+    }
+
     /// The security settings that should be equal on all nodes.
     default List<HostFacts.Guard> security() {
         return List.of();

@@ -1,5 +1,7 @@
 package dev.quorate.app;
 
+import dev.quorate.admin.http.AdminTlsFiles;
+import dev.quorate.admin.http.TlsFilesRefused;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.client.SharedPassword;
 import dev.quorate.listener.client.TlsFiles;
@@ -54,6 +56,26 @@ final class ListenerSecurity {
             read(SettingKey.REDIS_TLS_CLIENT_CA);
         }
         return List.copyOf(ends.values());
+    }
+
+    /// Files that have changed since the start, and with which the node would not serve after a
+    /// restart.
+    List<String> unusableFiles() {
+        List<String> found = new ArrayList<>();
+        TlsFiles tls = redis == null ? null : redis.tls();
+        String failure = tls == null ? "" : tls.failure();
+        if (!failure.isEmpty()) {
+            found.add("replace its TLS files for Redis clients before a restart (" + failure + ")");
+        }
+        try {
+            AdminTlsFiles.check(config.directory(), config.doors().adminTls());
+        } catch (TlsFilesRefused refused) {
+            found.add(
+                    "replace its TLS files for administrators before a restart ("
+                            + refused.getMessage()
+                            + ")");
+        }
+        return found;
     }
 
     private void read(SettingKey setting) {

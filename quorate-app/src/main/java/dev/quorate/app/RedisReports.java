@@ -110,6 +110,11 @@ record RedisReports(
     }
 
     @Override
+    public List<String> troubles() {
+        return guards == null ? List.of() : guards.unusableFiles();
+    }
+
+    @Override
     public List<HostFacts.Guard> security() {
         return guards == null ? List.of() : guards.guards();
     }

@@ -39,6 +39,29 @@ public final class AdminTlsFiles {
                 bind, read(directory, files), !files.clientAuthority().isEmpty());
     }
 
+    /// Checks that a node could start its listener with the present files, if it has one.
+    ///
+    /// @throws TlsFilesRefused as [#read]
+    public static void check(Path directory, AdminTls files) {
+        if (!files.listen().isEmpty()) {
+            var _ = read(directory, files);
+        }
+    }
+
+    /// The first certificate in a file as PEM, without the key that the file may also hold.
+    ///
+    /// @throws TlsFilesRefused if it has none
+    public static String firstCertificate(Path file) {
+        try {
+            return "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
+                    .formatted(
+                            Base64.getEncoder()
+                                    .encodeToString(certificates(file).getFirst().getEncoded()));
+        } catch (CertificateException invalid) {
+            throw new TlsFilesRefused(file + " has an invalid certificate", invalid);
+        }
+    }
+
     /// Reads the files; an empty name means none.
     ///
     /// @param directory other paths are relative to it

@@ -1,5 +1,7 @@
 package dev.quorate.app.cluster;
 
+import dev.quorate.admin.http.AdminTlsFiles;
+import dev.quorate.admin.http.TlsFilesRefused;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.storage.files.DurableFiles;
@@ -24,7 +26,8 @@ public record ClusterLocator(List<Node> nodes) {
     /// Default directory of `quorate dev`.
     public static final Path DEFAULT_DIRECTORY = Path.of(".quorate", "dev");
 
-    /// The admin address of a node's last start, and the file of its certificate, each in a line.
+    /// The admin address of a node's last start, and the file of its certificate, each in a line. A
+    /// copy of the certificate follows: the node presents it even after that file is replaced.
     private static final String RECORD = "node.admin";
 
     /// One node.
@@ -108,12 +111,21 @@ public record ClusterLocator(List<Node> nodes) {
         if (own == null) {
             Files.deleteIfExists(directory.resolve(RECORD));
         } else {
+            Path file = own.certificate();
             String certificate =
-                    own.certificate() == null ? "" : directory.relativize(own.certificate()) + "\n";
+                    file == null ? "" : directory.relativize(file) + "\n" + copyOf(file);
             DurableFiles.replace(
                     directory.resolve(RECORD),
                     Bytes.utf8(own.admin() + "\n" + certificate),
                     Readers.ALL);
+        }
+    }
+
+    private static String copyOf(Path certificate) {
+        try {
+            return AdminTlsFiles.firstCertificate(certificate);
+        } catch (TlsFilesRefused _) {
+            return ""; // the start reports that
         }
     }
 
@@ -125,7 +137,11 @@ public record ClusterLocator(List<Node> nodes) {
                     : new Node(
                             url(lines.getFirst()),
                             directory,
-                            lines.size() < 2 ? null : directory.resolve(lines.get(1)));
+                            switch (lines.size()) {
+                                case 1 -> null;
+                                case 2 -> directory.resolve(lines.get(1));
+                                default -> directory.resolve(RECORD);
+                            });
         } catch (IOException _) {
             return null;
         }

@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslProvider;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -122,6 +123,12 @@ public final class TlsFiles {
         return current().chain();
     }
 
+    /// Why the present files are not in use; empty if they are.
+    public synchronized String failure() {
+        var _ = current();
+        return lastFailure;
+    }
+
     private synchronized Loaded current() {
         if (System.nanoTime() - checkedNanos > CHECK_INTERVAL.toNanos()) {
             checkedNanos = System.nanoTime();
@@ -141,12 +148,16 @@ public final class TlsFiles {
                 }
                 versions = present;
                 loaded = next;
-                lastFailure = "";
                 LOG.info("New certificate for Redis clients loaded from {}", certificate);
             }
+            lastFailure = "";
         } catch (IOException e) {
-            if (!lastFailure.equals(e.toString())) {
-                lastFailure = e.toString();
+            String failure =
+                    e instanceof FileSystemException
+                            ? e.toString()
+                            : String.valueOf(e.getMessage());
+            if (!lastFailure.equals(failure)) {
+                lastFailure = failure;
                 LOG.error("Redis clients still get the earlier certificate: {}", lastFailure);
             }
         }

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -146,7 +147,7 @@ public final class HealthMonitor {
     private void judge() {
         try {
             List<HealthReport> reports = askOthers();
-            reports.addFirst(report(samples.get(), HostFacts.NONE, host.jobs()));
+            reports.addFirst(report(samples.get(), HostFacts.NONE, host.jobs(), List.of()));
             judged(Probes.whyClientsLeave(cluster.view(), reports));
         } finally {
             isJudging.set(false);
@@ -182,17 +183,18 @@ public final class HealthMonitor {
 
     private HealthReport report(NodeSample sample) {
         HostFacts facts = host.facts();
-        return report(sample, facts, facts.jobs());
+        return report(sample, facts, facts.jobs(), host.troubles());
     }
 
-    private HealthReport report(NodeSample sample, HostFacts facts, HostFacts.Jobs jobs) {
+    private HealthReport report(
+            NodeSample sample, HostFacts facts, HostFacts.Jobs jobs, List<String> ofHost) {
         ClusterView view = cluster.view();
         long now = scheduler.nanos();
         return new HealthReport(
                 view.self().value(),
                 sample.state(),
                 Duration.ofNanos(now - startedNanos).toSeconds(),
-                sample.troubles(),
+                Stream.concat(sample.troubles().stream(), ofHost.stream()).toList(),
                 sample.replicas(),
                 observe(sample, jobs),
                 refused.lasting(now).stream()

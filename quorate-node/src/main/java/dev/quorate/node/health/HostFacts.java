@@ -83,6 +83,11 @@ public record HostFacts(
         default Jobs jobs() {
             return facts().jobs();
         }
+
+        /// What else keeps the node from working fully, each as a clause. May read files.
+        default List<String> troubles() {
+            return List.of();
+        }
     }
 
     HostFacts with(List<Expiry> further) {

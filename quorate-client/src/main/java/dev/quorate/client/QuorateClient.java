@@ -260,7 +260,9 @@ public final class QuorateClient implements Locks, AutoCloseable {
         return RemoteLock.claim(calls, holders, lockSpec(name, limit));
     }
 
-    /// Like [#lock], without blocking. Cancel the future to leave the queue.
+    /// Like [#lock], without blocking. Cancel this future, or give it a timeout, to leave the
+    /// queue. The timeout of a later stage does not reach it: that stage is then skipped, and the
+    /// lock stays.
     public CompletableFuture<RemoteLock> lockAsync(String name) {
         return RemoteLock.claimAsync(
                 calls, holders, lockSpec(name, FOREVER), Optional::orElseThrow);

@@ -79,7 +79,8 @@ public final class RemoteLock implements FencedLock, Candidacy {
         CompletableFuture<T> result = lock.given.thenApplyAsync(mapper, calls.driver().callbacks());
         var unused =
                 result.whenComplete((value, failure) -> {
-                    if (failure != null) {
+                    // `completeOnTimeout` gives the future a value of the caller
+                    if (!lock.equals(value) && !Optional.of(lock).equals(value)) {
                         var unusedRelease = lock.closeAsync();
                     }
                 });

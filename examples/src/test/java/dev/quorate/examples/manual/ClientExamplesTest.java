@@ -3,6 +3,7 @@ package dev.quorate.examples.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.api.StateMachineFactory;
@@ -32,9 +33,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -179,6 +182,10 @@ class ClientExamplesTest {
                     .containsExactly("10.0.0.1:80");
             assertThat(client.tryLockAsync("queue", Duration.ZERO).join()).isEmpty();
             client.lockAsync("queue").cancel(false);
+            assertThatThrownBy(client.lockAsync("queue").orTimeout(1, TimeUnit.MILLISECONDS)::join)
+                    .hasCauseInstanceOf(TimeoutException.class);
+            client.lockAsync("queue").complete(held);
+            client.tryLockAsync("queue", LIMIT).complete(Optional.empty());
             next = client.lockAsync("queue");
         }
         try (RemoteLock lock = next.get(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
@@ -187,6 +194,28 @@ class ClientExamplesTest {
             assertThat(client.instances("web")).isEmpty();
         }
         assertThat(client.next("invoices")).isLessThan(client.next("invoices"));
+    }
+
+    @Test
+    void aPositionOfAnotherClusterEndsTheWatch() throws IOException {
+        String position = "";
+        for (String name : List.of("earlier", "later")) {
+            try (Quorate hosting = single(name, Services.of(Accounts.ACCOUNTS));
+                    QuorateListener served = QuorateListener.start(hosting);
+                    QuorateClient own = connect(served)) {
+                ClientService<Long> accounts = own.service("accounts", Long.class);
+                if (position.isEmpty()) {
+                    position = accounts.readWithPosition("ada", new Accounts.Balance()).position();
+                    continue;
+                }
+                try (ClientWatch watch = accounts.watch("ada", position, _ -> {})) {
+                    assertThat(watch.ended())
+                            .failsWithin(LIMIT)
+                            .withThrowableThat()
+                            .withMessageContaining("another cluster");
+                }
+            }
+        }
     }
 
     @Test
@@ -210,9 +239,16 @@ class ClientExamplesTest {
                                             () -> accounts.write("bob", new Accounts.Withdraw(5)))
                                     .reason(String.class))
                     .contains("bob has too little");
+            try (ClientWatch failing = accounts.watch("ada", position, _ -> fail("no mirror"))) {
+                assertThat(failing.ended()).failsWithin(LIMIT);
+                position = failing.position();
+            }
             CompletableFuture<ClientEvent> first = new CompletableFuture<>();
             try (ClientWatch _ = accounts.watch("ada", position, first::complete)) {
-                assertThat(first.join().message(Accounts.Payment.class))
+                assertThat(
+                                first.orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS)
+                                        .join()
+                                        .message(Accounts.Payment.class))
                         .contains(new Accounts.Withdraw(4));
             }
         }

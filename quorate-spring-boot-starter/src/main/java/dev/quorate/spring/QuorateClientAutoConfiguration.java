@@ -52,12 +52,16 @@ public class QuorateClientAutoConfiguration {
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<MessageCodec> codec) {
         QuorateClient.Builder builder =
-                QuorateClient.builder(properties.addresses().toArray(String[]::new));
+                QuorateClient.builder(
+                        properties.addresses().stream()
+                                .filter(one -> !one.isBlank())
+                                .toArray(String[]::new));
         // a user without a password must not get the rights of the default user
         if (properties.password() != null || !List.of("", "default").contains(properties.user())) {
             builder.user(properties.user(), Objects.requireNonNullElse(properties.password(), ""));
         }
         Optional.ofNullable(properties.sslBundle())
+                .filter(name -> !name.isEmpty())
                 .ifPresent(name ->
                         builder.tls(bundles.getObject().getBundle(name).createSslContext()));
         Optional.ofNullable(properties.deadline()).ifPresent(builder::deadline);

@@ -76,7 +76,7 @@ public class QuorateNodeAutoConfiguration {
         if (!properties.founders().isEmpty()) {
             builder.founders(properties.founders());
         }
-        procedures.ifAvailable(builder::procedures);
+        procedures.orderedStream().forEach(builder::procedures);
         PendingNode pending = builder.begin();
         try {
             return pending.await(properties.startTimeout());

@@ -10,9 +10,11 @@ import dev.quorate.entity.Entity;
 import dev.quorate.entity.Task;
 import dev.quorate.entity.TaskHandler;
 import dev.quorate.indexes.EntityTable;
+import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.node.EntityRef;
 import dev.quorate.node.Lifecycle;
+import dev.quorate.node.Procedures;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.Unique;
 import dev.quorate.tables.Column;
@@ -110,6 +112,16 @@ class StarterTest {
         }
 
         @Bean
+        Procedures first() {
+            return Procedures.of().query(First.class, (_, _) -> "a");
+        }
+
+        @Bean
+        Procedures second() {
+            return Procedures.of().query(Second.class, (_, _) -> "b");
+        }
+
+        @Bean
         Unique email() {
             return Unique.of("email");
         }
@@ -126,6 +138,10 @@ class StarterTest {
     }
 
     record AddLater(boolean doubled) implements Write<String> {}
+
+    record First() implements Read<String> {}
+
+    record Second() implements Read<String> {}
 
     record Single() {}
 
@@ -269,6 +285,62 @@ class StarterTest {
         List<String> ran = new ArrayList<>();
         client.getBean(Jobs.class).often(() -> ran.add("next"));
         assertThat(ran).containsExactly("next");
+    }
+
+    @Test
+    void aJobThatHasExtendedItsLockIsInterruptedAfterItsFirstEnd() {
+        CompletableFuture<Long> firstEndNanos = new CompletableFuture<>();
+        CompletableFuture<Void> interrupted = new CompletableFuture<>();
+        try (var provider = new QuorateLockProvider(client.getBean(QuorateClient.class))) {
+            Runnable job =
+                    () -> {
+                        Optional<SimpleLock> held = Optional.empty();
+                        Duration first = Duration.ofMillis(100);
+                        // on a busy machine, a short lock ends before it is extended
+                        while (held.isEmpty()) {
+                            first = first.multipliedBy(2);
+                            held =
+                                    provider.lock(
+                                                    new LockConfiguration(
+                                                            Instant.now(),
+                                                            "extended",
+                                                            first,
+                                                            Duration.ZERO))
+                                            .flatMap(lock ->
+                                                    lock.extend(
+                                                            Duration.ofMinutes(10), Duration.ZERO));
+                        }
+                        firstEndNanos.complete(System.nanoTime() + first.toNanos());
+                        while (!Thread.interrupted()) {
+                            LockSupport.park();
+                        }
+                        interrupted.complete(null);
+                        held.get().unlock();
+                    };
+            Thread.ofPlatform().daemon().start(job);
+            await().atMost(LIMIT).until(() -> System.nanoTime() - firstEndNanos.join() > 0);
+        }
+
+        assertThat(interrupted).succeedsWithin(LIMIT);
+    }
+
+    @Test
+    void emptyValuesOfTheClientsPropertiesAreIgnored() {
+        try (ConfigurableApplicationContext application =
+                start(
+                        Application.class,
+                        "quorate.client.addresses=" + listeners.getFirst() + ",",
+                        "quorate.client.ssl-bundle=",
+                        "quorate.client.deadline=2m")) {
+            assertThat(application.getBean(QuorateClient.class).next("empty")).isPositive();
+        }
+    }
+
+    @Test
+    void theProceduresOfAllBeansAreOffered() {
+        QuorateClient caller = client.getBean(QuorateClient.class);
+
+        assertThat(caller.call(new First()) + caller.call(new Second())).isEqualTo("ab");
     }
 
     private static double meter(ConfigurableApplicationContext application, String name) {

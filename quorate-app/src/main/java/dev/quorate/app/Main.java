@@ -44,6 +44,7 @@ import dev.quorate.app.output.TerminalWriter;
 import dev.quorate.node.config.Settings;
 import dev.quorate.types.PrintableText;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -131,7 +132,11 @@ public final class Main implements Runnable {
         // file names, Redis replies and metrics have numbers, and for some languages Java writes
         // them with other digits
         Locale.setDefault(Locale.ENGLISH);
-        int code = commandLine(args).execute(args);
+        // picocli's own writer hides the errors of this stream from `checkError`
+        PrintWriter out =
+                new PrintWriter(System.out, /* autoFlush= */ true, StandardCharsets.UTF_8);
+        int code = commandLine(args).setOut(out).execute(args);
+        out.flush();
         // after a failure, threads of a partly started node must not keep the process alive
         if (code != 0) {
             Runtime.getRuntime().exit(code);

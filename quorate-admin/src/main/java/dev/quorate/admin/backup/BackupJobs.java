@@ -93,10 +93,10 @@ public final class BackupJobs implements AutoCloseable {
     }
 
     /// Begins a backup for the schedule or the archive, unless another job runs.
-    synchronized void backupIfIdle(TargetAddress target) {
+    synchronized void backupIfIdle(TargetAddress target, Duration spared) {
         if (isIdle()) {
             int keep = duties.keepIn(target);
-            start("backup", target, () -> write(target, keep));
+            start("backup", target, () -> write(target, keep, spared));
         }
     }
 
@@ -127,7 +127,7 @@ public final class BackupJobs implements AutoCloseable {
         BackupSchedule schedule = duties.schedule();
         requireSameKeys(target, schedule == null ? null : schedule.target());
         requireSameKeys(target, duties.archiveTarget());
-        start("backup", target, () -> write(target, keep));
+        start("backup", target, () -> write(target, keep, Duration.ZERO));
     }
 
     private static void requireSameKeys(TargetAddress target, @Nullable TargetAddress present) {
@@ -144,11 +144,12 @@ public final class BackupJobs implements AutoCloseable {
         }
     }
 
-    private String write(TargetAddress target, int keep) throws IOException {
-        return write(target, usable(target, counters.retries()::around), keep);
+    private String write(TargetAddress target, int keep, Duration spared) throws IOException {
+        return write(target, usable(target, counters.retries()::around), keep, spared);
     }
 
-    private String write(TargetAddress target, BackupCatalog catalog, int keep) throws IOException {
+    private String write(TargetAddress target, BackupCatalog catalog, int keep, Duration spared)
+            throws IOException {
         BackupDrafts drafts = DirectoryDrafts.of(catalog);
         try {
             if (!target.isBucket()) {
@@ -166,7 +167,11 @@ public final class BackupJobs implements AutoCloseable {
             boolean isArchived = completion.awaitArchive(written.backup());
             String deleted =
                     completion.keepLatest(
-                            written.backup(), keep, isArchived, _ -> counters.requireWanted());
+                            written.backup(),
+                            keep,
+                            spared,
+                            isArchived,
+                            _ -> counters.requireWanted());
             noteSuccess();
             return written.sentence() + remarks(target, catalog.keys(), deleted);
         } finally {
@@ -299,7 +304,7 @@ public final class BackupJobs implements AutoCloseable {
                         "the archive of changes could not begin: repeat the command");
             }
             changes.awaitStart();
-            return write(target, catalog, keep) + " All later changes are archived.";
+            return write(target, catalog, keep, Duration.ZERO) + " All later changes are archived.";
         }
     }
 

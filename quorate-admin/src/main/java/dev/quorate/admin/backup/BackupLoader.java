@@ -68,7 +68,8 @@ final class BackupLoader {
                     : " Later changes, up to "
                             + moment
                             + ", are archived and were not restored:"
-                            + " `--at latest` restores them, into a cluster without keys.";
+                            + " `--at TIME` restores them up to a moment, and `--at latest` all of"
+                            + " them, deletions too, into a cluster without keys.";
         } catch (BackupFailed | IOException damaged) {
             return " Later changes were archived and not restored: " + damaged.getMessage() + ".";
         }

@@ -114,7 +114,7 @@ final class ClusterDuties implements AutoCloseable {
                         Path.of(target.location()),
                         plan.id(),
                         creates,
-                        () -> host.backUp(target),
+                        () -> host.backUp(target, Duration.ZERO),
                         thrown -> host.explain(thrown, target));
     }
 

@@ -73,8 +73,8 @@ final class NodeArchiveHost implements ArchiveHost {
     }
 
     @Override
-    public void backUp(TargetAddress target) {
-        jobs.backupIfIdle(target);
+    public void backUp(TargetAddress target, Duration spared) {
+        jobs.backupIfIdle(target, spared);
     }
 
     @Override

@@ -376,7 +376,7 @@ public final class ArchiveRun {
                     () -> {
                         if (backups == earlier) {
                             Objects.requireNonNull(hosts.get(bank.nodes().getFirst()))
-                                    .backUp(TARGET);
+                                    .backUp(TARGET, Duration.ZERO);
                         }
                         return backups > earlier ? "" : "there is none";
                     });

@@ -132,13 +132,13 @@ final class SimArchiveHost implements ArchiveHost {
     }
 
     @Override
-    public void backUp(TargetAddress target) {
-        start(target, /* isOfClone= */ false);
+    public void backUp(TargetAddress target, Duration spared) {
+        start(target, spared, /* isOfClone= */ false);
     }
 
     /// Writes what a copy of the cluster without keys would: a backup whose mark no segment gets.
     void backUpClone() {
-        start(ArchiveRun.TARGET, /* isOfClone= */ true);
+        start(ArchiveRun.TARGET, Duration.ZERO, /* isOfClone= */ true);
     }
 
     /// Drains the archive in the background.
@@ -151,14 +151,14 @@ final class SimArchiveHost implements ArchiveHost {
         });
     }
 
-    private void start(TargetAddress target, boolean isOfClone) {
+    private void start(TargetAddress target, Duration spared, boolean isOfClone) {
         if (!isIdle || run.isBackupRefused) {
             return;
         }
         isIdle = false;
         process.spawn(() -> {
             try {
-                write(target, isOfClone);
+                write(target, spared, isOfClone);
             } catch (IOException | BackupFailed | WholeState.Failed failed) {
                 run.bank.cluster.event(
                         "a backup on " + process.id + " failed: " + failed.getMessage());
@@ -168,7 +168,8 @@ final class SimArchiveHost implements ArchiveHost {
         });
     }
 
-    private void write(TargetAddress target, boolean isOfClone) throws IOException {
+    private void write(TargetAddress target, Duration spared, boolean isOfClone)
+            throws IOException {
         BackupCatalog catalog =
                 open(target).through(new RequestRetries(process, run.timing.retryLimit())::around);
         BackupDrafts drafts = drafts(catalog);
@@ -197,7 +198,7 @@ final class SimArchiveHost implements ArchiveHost {
             run.published(backup, target);
             BackupCompletion completion = new BackupCompletion(this, catalog, run.timing);
             if (completion
-                    .keepLatest(backup, run.keep, completion.awaitArchive(backup), _ -> {})
+                    .keepLatest(backup, run.keep, spared, completion.awaitArchive(backup), _ -> {})
                     .contains("deleted: ")) {
                 run.bank.count("deleted backups");
             }

@@ -190,7 +190,8 @@ public final class ArchiveDriver implements AutoCloseable {
             case ArchiveControl.Effect.Unfollow _ -> follower = null;
             case ArchiveControl.Effect.Publish(String setting, String value) ->
                     host.publish(setting, value);
-            case ArchiveControl.Effect.BackUp _ -> host.backUp(plan.target());
+            case ArchiveControl.Effect.BackUp(boolean followsHole) ->
+                    host.backUp(plan.target(), followsHole ? timing.refresh() : Duration.ZERO);
             case ArchiveControl.Effect.Maintain _ -> inspector.maintain();
             case ArchiveControl.Effect.KeepRecording _ ->
                     host.groups().keepRecordings(bounds.recordedBytesMax());

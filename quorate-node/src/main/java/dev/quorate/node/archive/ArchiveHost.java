@@ -7,6 +7,7 @@ import dev.quorate.node.backup.ArchiveClient;
 import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
+import java.time.Duration;
 
 /// What the drivers of the archive and of scheduled backups need of their node. Thread-safe.
 public interface ArchiveHost {
@@ -44,7 +45,9 @@ public interface ArchiveHost {
     boolean isIdle();
 
     /// Begins a backup in the background, unless another job runs.
-    void backUp(TargetAddress target);
+    ///
+    /// @param spared see [BackupCompletion#keepLatest]
+    void backUp(TargetAddress target, Duration spared);
 
     /// A sentence about a failure of a target.
     String explain(Exception failure, TargetAddress target);

@@ -133,20 +133,21 @@ final class ArchiveUpkeep {
             backoffFactor = 1;
             backupAtNanos = null;
         } else if (!found.isWritten()) {
-            backUp(facts, effects);
+            backUp(facts, /* followsHole= */ latest.isEmpty(), effects);
         }
         maintain(facts, effects);
     }
 
     /// Backups that complete and do not help, because the location damages them, get rarer.
-    private void backUp(ArchiveControl.Facts facts, List<ArchiveControl.Effect> effects) {
+    private void backUp(
+            ArchiveControl.Facts facts, boolean followsHole, List<ArchiveControl.Effect> effects) {
         if (backupAtNanos == null || facts.nanos() - backupAtNanos >= 0) {
             if (backupAtNanos != null && !backupBefore.equals(lastBackup(facts))) {
                 backoffFactor = Math.min(2 * backoffFactor, BACKOFF_FACTOR_MAX);
             }
             backupBefore = lastBackup(facts);
             backupAtNanos = facts.nanos() + backoffFactor * timing.retry().toNanos();
-            effects.add(new ArchiveControl.Effect.BackUp());
+            effects.add(new ArchiveControl.Effect.BackUp(followsHole));
         }
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.metadata.BackupVerification;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.objects.TargetAddress;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.function.LongConsumer;
 
@@ -34,12 +35,18 @@ public record BackupCompletion(ArchiveHost host, BackupCatalog catalog, ArchiveT
     /// cluster.
     ///
     /// @param keep how many remain; 0 for all, which needs no reading
+    /// @param spared backups of so long before this one remain too, and do not count. An operator
+    ///   who looks for the right moment restores several times, and a backup follows each restore
     /// @param isArchived see [#awaitArchive]; otherwise the archive still needs the backup before
     /// @param progress receives the size of each file
     /// @return a sentence for the operator, after a space; empty if nothing was deleted
     /// @throws BackupFailed if the backup is damaged
     public String keepLatest(
-            StoredBackup backup, int keep, boolean isArchived, LongConsumer progress)
+            StoredBackup backup,
+            int keep,
+            Duration spared,
+            boolean isArchived,
+            LongConsumer progress)
             throws IOException {
         if (keep == 0) {
             report("");
@@ -55,6 +62,7 @@ public record BackupCompletion(ArchiveHost host, BackupCatalog catalog, ArchiveT
                             .keepLatest(
                                     description,
                                     isArchived ? keep : Math.max(2, keep),
+                                    ArchiveTiming.micros(spared),
                                     ArchiveSettings.damaged(settings()));
         } catch (IOException failed) {
             failure =

@@ -10,6 +10,7 @@ import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,7 +69,8 @@ public final class BackupDriver implements AutoCloseable {
                 return verify(newest);
             }
             case BackupControl.Effect.Sleep(long nanos) -> host.scheduler().sleep(nanos);
-            case BackupControl.Effect.BackUp(TargetAddress target) -> host.backUp(target);
+            case BackupControl.Effect.BackUp(TargetAddress target) ->
+                    host.backUp(target, Duration.ZERO);
             case BackupControl.Effect.Publish(BackupVerification verification) -> {
                 if (verification.state() == BackupVerification.State.DAMAGED) {
                     host.publish(

@@ -31,9 +31,11 @@ public final class BackupRetention {
     /// to be damaged do not count.
     ///
     /// @param verified was just read back intact; only older backups are deleted
+    /// @param sparedMicros backups of less than this time before it neither count nor are deleted
     /// @param damaged ids
     /// @return how many were deleted
-    int keepLatest(BackupDescription verified, int keep, List<String> damaged) throws IOException {
+    int keepLatest(BackupDescription verified, int keep, long sparedMicros, List<String> damaged)
+            throws IOException {
         int kept = 0;
         boolean isOlder = false;
         List<StoredBackup> old = new ArrayList<>();
@@ -44,9 +46,12 @@ public final class BackupRetention {
                     || !one.hasOwnName()) {
                 continue;
             }
-            if (kept >= keep && isOlder && !description.id().equals(verified.id())) {
+            boolean isSpared =
+                    sparedMicros > 0
+                            && verified.stampMicros() - description.stampMicros() < sparedMicros;
+            if (!isSpared && kept >= keep && isOlder && !description.id().equals(verified.id())) {
                 old.add(one.backup());
-            } else if (!damaged.contains(description.id()) && one.backup().isWhole()) {
+            } else if (!isSpared && !damaged.contains(description.id()) && one.backup().isWhole()) {
                 kept++;
             }
             isOlder |= description.id().equals(verified.id());

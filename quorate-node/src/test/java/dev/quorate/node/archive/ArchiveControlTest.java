@@ -86,7 +86,7 @@ class ArchiveControlTest {
                                         check.inputs())))
                 .contains(
                         new Effect.Publish(ArchiveSettings.HOLES, "100 open lost"),
-                        new Effect.BackUp());
+                        new Effect.BackUp(/* followsHole= */ true));
         assertThat(control.status().untilMicros()).isZero();
     }
 

@@ -14,6 +14,8 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,9 +47,35 @@ class BackupCompletionTest {
         }
     }
 
+    /// Otherwise a restore of the wrong moment would delete the base of the right one.
+    @Test
+    void theBackupsAfterRestoresDisplaceNoOtherForADay() throws IOException {
+        long hour = ArchiveTiming.micros(Duration.ofHours(1));
+        Path older = write("20260104-030000", 0);
+        Path base = write("20260105-030000", 24 * hour);
+        Path first = write("20260106-020000", 47 * hour);
+        BackupCatalog catalog = new BackupCatalog(new DirectoryStore(directory), Keyring.NONE);
+        BackupRetention retention =
+                new BackupRetention(
+                        catalog,
+                        new ObjectDrafts(catalog, Scheduler.system(), ArchiveTiming.DEFAULT));
+        Path second = write("20260106-040000", 49 * hour);
+
+        int deleted =
+                retention.keepLatest(
+                        new StoredBackup(new DirectoryStore(second), Keyring.NONE).described(),
+                        1,
+                        24 * hour,
+                        List.of());
+
+        assertThat(deleted).isOne();
+        assertThat(older.resolve(ROWS)).doesNotExist();
+        assertThat(List.of(base, first, second)).allMatch(one -> Files.exists(one.resolve(ROWS)));
+    }
+
     private static void keepOnly(Path backup, BackupCompletion completion) throws IOException {
         StoredBackup stored = new StoredBackup(new DirectoryStore(backup), Keyring.NONE);
-        completion.keepLatest(stored, 1, /* isArchived= */ true, _ -> {});
+        completion.keepLatest(stored, 1, Duration.ZERO, /* isArchived= */ true, _ -> {});
     }
 
     private Path write(String name, long stampMicros) throws IOException {

@@ -606,9 +606,14 @@ public final class ShardRoute {
         return group != null && group.replicas().contains(view.self());
     }
 
+    /// Null if a node has none, or announces the same as this one: a client that is redirected
+    /// there would return here for ever.
     private static @Nullable HostPort clientAddress(ClusterView view, NodeId id) {
         ClusterView.Node node = view.node(id);
-        return node == null ? null : HostPort.parse(node.client());
+        ClusterView.Node self = id.equals(view.self()) ? null : view.node(view.self());
+        return node == null || (self != null && self.client().equals(node.client()))
+                ? null
+                : HostPort.parse(node.client());
     }
 
     /// Whether an answer means that the command had no effect and may succeed later.

@@ -63,6 +63,16 @@ class CommandDispatcherTest {
     }
 
     @Test
+    void aLeaderThatAnnouncesThisNodesAddressGetsCommandsByForwarding() throws IOException {
+        cluster.leader(FakeCluster.groupOf(SLOT_OF_A), FakeCluster.OTHER);
+        cluster.otherClient(cluster.view().node(cluster.view().self()).client());
+
+        assertThat(client.call("SET a 1")).isEqualTo("+OK");
+        assertThat(cluster.lastReach()).isEqualTo(Reach.FORWARD);
+        assertThat(client.call("GET a")).isEqualTo("1");
+    }
+
+    @Test
     void readsTrustTheLeaseOfTheLeaderOnlyIfThatIsSet() throws IOException {
         assertThat(client.call("GET a")).isEqualTo("(nil)");
         assertThat(cluster.lastLevel()).isEqualTo(ReadLevel.LINEARIZABLE);

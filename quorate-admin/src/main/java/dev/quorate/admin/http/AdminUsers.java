@@ -133,9 +133,16 @@ public final class AdminUsers {
     /// Adds a user who has a client certificate.
     ///
     /// @param subject of the certificate, such as `CN=alice,O=Example`
-    /// @throws IllegalArgumentException if the name is not allowed or taken, or the subject invalid
+    /// @throws IllegalArgumentException if the name or the subject is invalid or taken
     void addWithCertificate(String name, AdminRole role, String subject) {
-        add(name, role, CERTIFICATE + new X500Principal(subject).getName());
+        X500Principal parsed = new X500Principal(subject);
+        User other = withCertificate(parsed);
+        if (other != null && !other.name().equals(name)) {
+            throw new IllegalArgumentException(
+                    "The user %s already has the subject %s: remove that user first."
+                            .formatted(other.name(), other.credential()));
+        }
+        add(name, role, CERTIFICATE + parsed.getName());
     }
 
     private void add(String name, AdminRole role, String credential) {

@@ -302,6 +302,23 @@ class AdminServerTest {
     }
 
     @Test
+    void aCertificateBelongsToOneUser() {
+        AdminUsers users = new AdminUsers(new Settings());
+        users.addWithCertificate("bob", AdminRole.VIEWER, "CN=Bob");
+
+        assertThatThrownBy(() -> users.addWithCertificate("a-bob", AdminRole.ADMIN, "cn=bob"))
+                .hasMessageContaining("user bob already has");
+    }
+
+    @Test
+    void settingsOfApplicationsAreNoUsers() {
+        Settings settings = new Settings();
+        settings.replace("application.greeting", "", "admin sha256:0");
+
+        assertThat(new AdminUsers(settings).all()).isEmpty();
+    }
+
+    @Test
     void otherHostsConnectWithTls() throws Exception {
         PemAuthority authority = new PemAuthority(directory);
         authority.issue("node");

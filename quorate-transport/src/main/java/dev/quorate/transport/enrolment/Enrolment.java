@@ -84,7 +84,10 @@ public final class Enrolment {
                 }
                 failure = refused;
             } catch (IOException e) {
-                failure = new IOException(seed + ": " + why(e), e);
+                // a node's refusal says more than another one's silence
+                if (!(failure instanceof EnrolmentRefused)) {
+                    failure = new IOException(seed + ": " + why(e), e);
+                }
             }
         }
         throw failure;

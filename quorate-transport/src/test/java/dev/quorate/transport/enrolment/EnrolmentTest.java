@@ -131,6 +131,24 @@ class EnrolmentTest {
     }
 
     @Test
+    void aRefusalIsReportedAlthoughALaterAddressIsDown() throws IOException {
+        String down;
+        try (EnrolmentServer closed = open(serverIdentity, cluster.ca)) {
+            down = at(closed);
+        }
+        JoinToken both =
+                JoinToken.create(
+                        cluster.id,
+                        Instant.now().plusSeconds(60),
+                        List.of(cluster.ca.rootSha256()),
+                        List.of(at(server), down));
+        Enrolment.join(both, directory, ANNOUNCEMENT);
+
+        assertThatThrownBy(() -> Enrolment.join(both, NodeIdentity.newKeyPair(), ANNOUNCEMENT))
+                .hasMessage("held by another key");
+    }
+
+    @Test
     void joiningNodeSendsNothingToAServerOfAnotherAuthority() {
         // given a server of another authority with the same cluster id
         ClusterCa other = ClusterCa.create(cluster.id);

@@ -288,7 +288,9 @@ public final class NodeDirectory {
                 + mark.why()
                 + ". To use this machine again, delete "
                 + root
-                + " and join with a new token, or start it again if it has cluster.founders";
+                + " and join with a new token, or start it again if it has cluster.founders. To"
+                + " undo a `quorate recover` instead, delete only "
+                + left();
     }
 
     /// Checks that the node's key is the one in the ticket or the catalog.

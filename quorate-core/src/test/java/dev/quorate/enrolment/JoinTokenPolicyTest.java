@@ -137,6 +137,7 @@ class JoinTokenPolicyTest {
         bind(40);
         apply(JoinTokenPolicy.withdrawal(metadata.view(), TOKEN));
         assertThat(token().lifecycle()).isEqualTo(Lifecycle.ABORTED);
+        assertThat(metadata.view().topology().stateOf(N4)).isEqualTo(NodeState.REMOVED);
         assertThat(metadata.view().ownerOf(hash(40))).isInstanceOf(KeyOwner.Revoked.class);
         assertRefusedForGood(present(40));
         assertRefusedForGood(present(41));

@@ -11,10 +11,12 @@ import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Checksums;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -82,6 +84,25 @@ class FeedCursorTest {
         assertThat(positionAfter(position.replaceFirst("15$", "5"), undone))
                 .as("a change that has left the retention")
                 .startsWith("30.");
+    }
+
+    /// Anybody who can write to the location could have made it.
+    @Test
+    void aPlainBackupBesideAnEncryptedArchiveIsNotRead(@TempDir Path directory) throws IOException {
+        Path backup = Files.createDirectory(directory.resolve("20260105-030000"));
+        Files.createFile(backup.resolve("SHA256SUMS"));
+        Files.writeString(
+                backup.resolve("backup.properties"),
+                "format=2\nid=ab\ncluster=c\nkeys=0\nlog-time-micros=1\nchecksums="
+                        + HexFormat.of().formatHex(Checksums.newSha256().digest()));
+        DirectoryStore files = new DirectoryStore(directory);
+        Keyring keys = new Keyring("keys", List.of(Bytes.wrap(new byte[32])));
+
+        assertThat(new FeedSnapshot(new BackupCatalog(files, Keyring.NONE), "ab").stampMicros())
+                .isOne();
+        assertThatThrownBy(() -> new FeedSnapshot(new BackupCatalog(files, keys), "ab"))
+                .isInstanceOf(ChangesGoneException.class)
+                .hasMessageContaining("not encrypted");
     }
 
     @Test

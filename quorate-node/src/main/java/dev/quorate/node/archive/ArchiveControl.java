@@ -133,6 +133,8 @@ final class ArchiveControl {
 
         record Publish(String setting, String value) implements Effect {}
 
+        /// Takes a backup.
+        ///
         /// @param followsHole whether no backup has all changes up to now, as after a restore
         record BackUp(boolean followsHole) implements Effect {}
 

@@ -20,7 +20,7 @@ public final class ClientPositions {
 
     ClientPositions(ClusterId cluster, MetadataView view) {
         long hash = Hash64.of(Bytes.utf8(cluster + " " + ArchiveSettings.lineage(view)));
-        history = 100_000 + Math.floorMod(hash, 900_000);
+        history = 100_000L + Math.floorMod(hash, 900_000);
         // a node of an earlier release would take the number for an epoch
         namesHistory = ClusterFeature.CLIENT_PROTOCOL_2.isIn(view.version());
     }

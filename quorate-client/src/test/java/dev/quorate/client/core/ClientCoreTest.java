@@ -202,7 +202,8 @@ class ClientCoreTest {
     @Test
     void anExpiryFromANodeWithAWrongClockIsReplaced() {
         for (protocol = 1; protocol <= 2; protocol++) {
-            core = clientOf("a:1", "b:1");
+            // a further connection would ask for the time anyway
+            core = clientOf("a:1");
             logMicros = LOG_MICROS + 3_600_000_000L;
             write("k");
             Sent first = last();
@@ -211,7 +212,6 @@ class ClientCoreTest {
             reply(first, "-INVALID MALFORMED the expiry of the id is more than five minutes ahead");
             pass(100);
 
-            assertThat(last().address()).isNotEqualTo(first.address());
             assertThat(Long.parseLong(last().words().get(6 + protocol)))
                     .isBetween(LOG_MICROS, LOG_MICROS + 15_000_000);
             reply(last(), "+5");
@@ -230,6 +230,7 @@ class ClientCoreTest {
         pass(100);
 
         assertThat(sent).hasSize(3);
+        assertThat(last().address()).isNotEqualTo(sent.get(1).address());
         assertThat(last().words().subList(0, 8)).isEqualTo(first.words().subList(0, 8));
         assertThat(ends).isEmpty();
     }

@@ -43,6 +43,8 @@ import dev.quorate.app.cli.WhyCommand;
 import dev.quorate.app.output.TerminalWriter;
 import dev.quorate.node.config.Settings;
 import dev.quorate.types.PrintableText;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -132,9 +134,12 @@ public final class Main implements Runnable {
         // file names, Redis replies and metrics have numbers, and for some languages Java writes
         // them with other digits
         Locale.setDefault(Locale.ENGLISH);
-        // picocli's own writer hides the errors of this stream from `checkError`
+        // picocli's own writer hides the errors of standard output from `checkError`
         PrintWriter out =
-                new PrintWriter(System.out, /* autoFlush= */ true, StandardCharsets.UTF_8);
+                new PrintWriter(
+                        new FileOutputStream(FileDescriptor.out),
+                        /* autoFlush= */ true,
+                        StandardCharsets.UTF_8);
         int code = commandLine(args).setOut(out).execute(args);
         out.flush();
         // after a failure, threads of a partly started node must not keep the process alive

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The results of session writes that a group keeps (rule R20).
@@ -179,14 +180,16 @@ public final class SessionTable {
         }
     }
 
-    /// Removes the results of writes to a vShard.
+    /// Removes results of writes to a vShard.
     ///
     /// @return their names
-    List<Bytes> remove(VShardId vshard) {
+    List<Bytes> remove(VShardId vshard, Predicate<Remembered> isRemoved) {
         List<Bytes> names = new ArrayList<>();
         for (Remembered row : rowsOf(vshard)) {
-            delete(SessionKey.decode(row.name()));
-            names.add(row.name());
+            if (isRemoved.test(row)) {
+                delete(SessionKey.decode(row.name()));
+                names.add(row.name());
+            }
         }
         return names;
     }

@@ -380,7 +380,11 @@ public final class SessionedMachine {
                         yield sharded.loading(load.piece(), load.results());
                     }
                     case REMOVE -> {
-                        forget.addAll(sessions.remove(change.vshard()));
+                        boolean keepsResults = change instanceof ShardChange.Reload;
+                        forget.addAll(
+                                sessions.remove(
+                                        change.vshard(),
+                                        row -> !keepsResults || LoadParts.isPart(row)));
                         yield sharded.removing(change.vshard());
                     }
                 };

@@ -4,6 +4,7 @@ import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.Prefixes;
@@ -99,6 +100,15 @@ public sealed interface ShardChange {
     /// part of a move. Refused if the vShard has been received under this epoch or a later one.
     record Restore(VShardId vshard, long epoch) implements ShardChange {}
 
+    /// A [Receive] of a restore. It keeps the results of session writes to the vShard, so that a
+    /// write from before the restore is not applied again when it is retried (rule R20).
+    record Reload(VShardId vshard, long epoch, long attempt) implements ShardChange {
+        @Override
+        public Receive step() {
+            return new Receive(vshard, epoch, attempt);
+        }
+    }
+
     /// A [HandOver], [HandOverUnchanged] or [Activate] that names the copy on which it relies. The
     /// source records that, and the target refuses to activate any other copy.
     ///
@@ -130,10 +140,13 @@ public sealed interface ShardChange {
 
     /// The cluster version from which on this change may be in a log.
     default int since() {
+        if (this instanceof Reload) {
+            return ClusterFeature.RESULTS_ACROSS_RESTORES.since();
+        }
         return this instanceof OfCopy || this instanceof Locate ? ClusterVersion.V4 : VERSION;
     }
 
-    /// This change, or the one inside an [OfCopy].
+    /// This change, or the one that an [OfCopy] or a [Reload] extends.
     default ShardChange step() {
         return this;
     }
@@ -160,6 +173,7 @@ public sealed interface ShardChange {
             case OfCopy c ->
                     head(out, 12).i64(c.copyAttempt).i64(c.pieces).bytes(c.step.encode()).finish();
             case Locate _ -> head(out, 13).finish();
+            case Reload c -> head(out, 14).i64(c.attempt).finish();
         };
     }
 
@@ -197,6 +211,7 @@ public sealed interface ShardChange {
                     case 11 -> new HandOverUnchanged(vshard, epoch, in.i64(), in.i64());
                     case 12 -> ofCopy(vshard, epoch, in);
                     case 13 -> new Locate(vshard, epoch);
+                    case 14 -> new Reload(vshard, epoch, in.i64());
                     default -> throw new MalformedBytes("a change of kind " + kind);
                 };
         in.end();

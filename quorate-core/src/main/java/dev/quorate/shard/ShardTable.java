@@ -61,7 +61,7 @@ public final class ShardTable {
         NONE,
         /// Store the piece.
         LOAD,
-        /// Remove data, and the results of session writes.
+        /// Remove data, and the results of session writes unless the step is a restore's.
         REMOVE
     }
 
@@ -232,6 +232,7 @@ public final class ShardTable {
             case ShardChange.HandOverUnchanged c ->
                     isPaused(stampMicros) ? unchanged(LATER) : handOver(row, c, stampMicros);
             case ShardChange.Receive c -> receive(kept, c);
+            case ShardChange.Reload c -> receive(kept, c.step());
             case ShardChange.Load c -> load(row, c);
             case ShardChange.Activate c -> activate(row, c, stampMicros);
             case ShardChange.Discard c -> discard(row, c);

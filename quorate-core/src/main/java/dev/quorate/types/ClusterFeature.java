@@ -155,7 +155,10 @@ public enum ClusterFeature {
     /// against the quota for a minute.
     CLIENT_PROTOCOL_2(ClusterVersion.V6),
     /// Messages and tasks of entities. Before, a handler that sends or starts one fails.
-    OUTBOX(ClusterVersion.V6);
+    OUTBOX(ClusterVersion.V6),
+    /// Restores that keep the results of session writes. Before, a write that is retried after a
+    /// restore into its own cluster is applied again.
+    RESULTS_ACROSS_RESTORES(ClusterVersion.V6);
 
     private final int since;
 

@@ -180,7 +180,7 @@ public final class StateRestore {
         // also vShards that were never closed, since a late step could still close them
         send(vshards, vshard -> new ShardChange.Restore(vshard, number));
         if (restore.stage() == Stage.CANCELLING) {
-            send(vshards, vshard -> new ShardChange.Receive(vshard, number, CANCELLING));
+            send(vshards, vshard -> emptying(vshard, number, CANCELLING));
         }
         send(vshards, vshard -> new ShardChange.Activate(vshard, number, 0));
         enter(restore.at(Stage.CANCELLED));
@@ -245,7 +245,7 @@ public final class StateRestore {
     /// Empties all vShards that have not begun to load, which otherwise happens before the first
     /// piece of each.
     public void emptyAll(long number) {
-        send(vshards, vshard -> new ShardChange.Receive(vshard, number, LOADING));
+        send(vshards, vshard -> emptying(vshard, number, LOADING));
     }
 
     /// Loads a vShard, unless it was loaded before the restore was interrupted.
@@ -266,7 +266,7 @@ public final class StateRestore {
     ///
     /// @throws Failed if its group does not answer
     public boolean isLoading(long number, VShardId vshard) {
-        return isDone(new ShardChange.Receive(vshard, number, LOADING));
+        return isDone(emptying(vshard, number, LOADING));
     }
 
     /// Loads a part of a vShard. After an interruption the same pieces must be loaded again, in the
@@ -277,7 +277,7 @@ public final class StateRestore {
     /// @throws Failed if its group does not answer
     public long load(long number, VShardId vshard, long before, Iterable<Bytes> pieces) {
         if (before == 0) {
-            require(new ShardChange.Receive(vshard, number, LOADING));
+            require(emptying(vshard, number, LOADING));
         }
         return send(number, vshard, before, pieces);
     }
@@ -324,6 +324,14 @@ public final class StateRestore {
         return settings.getOrDefault(RestoreState.INCOMPLETE, "")
                 + '/'
                 + settings.getOrDefault(RestoreState.LAST, "");
+    }
+
+    /// The step that begins an attempt, and removes the vShard's data.
+    private ShardChange emptying(VShardId vshard, long number, long attempt) {
+        ShardChange.Reload reload = new ShardChange.Reload(vshard, number, attempt);
+        return ClusterFeature.RESULTS_ACROSS_RESTORES.isIn(zero.view().version())
+                ? reload
+                : reload.step();
     }
 
     private void require(ShardChange change) {

@@ -1,7 +1,6 @@
 package dev.quorate.enrolment;
 
 import dev.quorate.metadata.CaCertificate;
-import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.NodeInfo;
@@ -72,15 +71,10 @@ public final class Formation {
         /// The founding entry. Groups of fewer than three founders grow when nodes join.
         public MetadataEntry.Batch entry(ClusterId cluster, int groups, CaCertificate authority) {
             int replicas = Math.min(REPLICATION_FACTOR, founders.size());
-            List<MetadataEntry> entries =
-                    new ArrayList<>(
-                            Founding.batch(cluster, nodes(), groups, replicas, authority)
-                                    .entries());
-            entries.add(
-                    new MetadataEntry.SetClusterSetting(
-                            ClusterSettings.REPLICATION_FACTOR,
-                            Integer.toString(REPLICATION_FACTOR)));
-            return Founding.withFirstVersion(new MetadataEntry.Batch(entries), nodes());
+            MetadataEntry.Batch batch =
+                    Founding.batch(cluster, nodes(), groups, replicas, authority);
+            return Founding.withFirstVersion(
+                    Founding.growingTo(REPLICATION_FACTOR, batch), nodes());
         }
     }
 

@@ -70,6 +70,17 @@ public final class Founding {
         return new MetadataEntry.Batch(entries);
     }
 
+    /// A founding batch whose groups grow to a higher replication factor when nodes join.
+    ///
+    /// @throws IllegalArgumentException if no group can have that many replicas
+    public static MetadataEntry.Batch growingTo(int replicationFactor, MetadataEntry.Batch batch) {
+        requirePossible(replicationFactor);
+        List<MetadataEntry> entries = new ArrayList<>(batch.entries());
+        entries.add(
+                setting(ClusterSettings.REPLICATION_FACTOR, Integer.toString(replicationFactor)));
+        return new MetadataEntry.Batch(entries);
+    }
+
     /// A founding batch that also sets [ClusterSettings#FIRST_VERSION], if its version has that.
     public static MetadataEntry.Batch withFirstVersion(
             MetadataEntry.Batch batch, List<NodeInfo> nodes) {
@@ -132,7 +143,7 @@ public final class Founding {
         return listeners;
     }
 
-    private static List<NodeInfo> founders(List<NodeInfo> nodes, int replicationFactor) {
+    private static void requirePossible(int replicationFactor) {
         if (replicationFactor < 1 || replicationFactor > GroupInfo.MEMBERS_MAX) {
             throw new IllegalArgumentException(
                     "a replication factor is 1.."
@@ -140,6 +151,10 @@ public final class Founding {
                             + ", not "
                             + replicationFactor);
         }
+    }
+
+    private static List<NodeInfo> founders(List<NodeInfo> nodes, int replicationFactor) {
+        requirePossible(replicationFactor);
         if (nodes.size() < replicationFactor || nodes.size() > ClusterTopology.NODES_MAX) {
             throw new IllegalArgumentException(
                     nodes.size()

@@ -87,7 +87,8 @@ public final class Founders {
     /// Plan of a new cluster.
     ///
     /// @param groups data groups, 1 to 4,095; the first 1,024 own the vShards
-    /// @param replicationFactor replicas of each data group
+    /// @param replicationFactor replicas of each data group. With fewer founders, the groups grow
+    ///   when nodes join
     /// @param authority directory of the certificate authority and its key (`ca.key`, mode 0600,
     ///   and `ca.pem`); created if it does not exist
     public record Plan(List<Founder> founders, int groups, int replicationFactor, Path authority) {
@@ -126,7 +127,7 @@ public final class Founders {
             nodes.add(info(new NodeId(i + 1L), plan.founders().get(i), pin));
         }
         Bytes founding = MetadataCodec.encode(founding(cluster, nodes, plan, authority));
-        List<Member> members = metadataMembers(nodes, plan.replicationFactor());
+        List<Member> members = metadataMembers(nodes, firstReplicas(plan));
         List<Path> made = new ArrayList<>();
         try {
             if (authority != null && !Files.exists(plan.authority().resolve(AUTHORITY_KEY))) {
@@ -201,16 +202,25 @@ public final class Founders {
 
     private static MetadataEntry founding(
             ClusterId cluster, List<NodeInfo> nodes, Plan plan, @Nullable ClusterCa authority) {
+        int replicas = firstReplicas(plan);
         MetadataEntry.Batch batch =
                 authority == null
-                        ? Founding.batch(cluster, nodes, plan.groups(), plan.replicationFactor())
+                        ? Founding.batch(cluster, nodes, plan.groups(), replicas)
                         : Founding.batch(
                                 cluster,
                                 nodes,
                                 plan.groups(),
-                                plan.replicationFactor(),
+                                replicas,
                                 CaCertificate.of(ClusterCa.der(authority.root())));
-        return Founding.withFirstVersion(batch, nodes);
+        return Founding.withFirstVersion(
+                replicas == plan.replicationFactor()
+                        ? batch
+                        : Founding.growingTo(plan.replicationFactor(), batch),
+                nodes);
+    }
+
+    private static int firstReplicas(Plan plan) {
+        return Math.min(plan.replicationFactor(), Math.max(1, plan.founders().size()));
     }
 
     private static void requireBlank(List<Founder> founders) {

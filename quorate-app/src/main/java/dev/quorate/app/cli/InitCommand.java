@@ -86,7 +86,8 @@ public final class InitCommand implements Callable<Integer> {
             names = "--replication-factor",
             paramLabel = "N",
             description =
-                    "Replicas of each group (default: 3, or the number of nodes if that is less).")
+                    "Replicas of each group (default: 3, or the number of nodes if that is less)."
+                            + " With more replicas than nodes, the groups grow when nodes join.")
     private @Nullable Integer replicationFactor;
 
     @Option(
@@ -186,6 +187,13 @@ public final class InitCommand implements Callable<Integer> {
                                 + " there:");
         for (Founders.Founder founder : founders) {
             out.println("  quorate start --dir " + founder.directory());
+        }
+        if (replicationFactor == null && founders.size() < REPLICAS) {
+            out.println(
+                    ("Warning: the replication factor is %d and stays so when nodes join, so no"
+                                    + " node may fail. If this cluster is to grow, prepare it with"
+                                    + " --replication-factor %d instead.")
+                            .formatted(founders.size(), REPLICAS));
         }
         out.flush();
     }

@@ -23,6 +23,7 @@ import picocli.CommandLine;
 class InitCommandTest {
     @TempDir Path directory;
     private final StringWriter err = new StringWriter();
+    private final StringWriter printed = new StringWriter();
 
     @Test
     void missingAuthorityIsReported() {
@@ -115,6 +116,21 @@ class InitCommandTest {
     }
 
     @Test
+    void aReplicationFactorThatWasLoweredToTheNumberOfNodesIsReported() {
+        assertThat(init(null)).isZero();
+        assertThat(printed.toString())
+                .contains("factor is 1 and stays so", "--replication-factor 3");
+    }
+
+    @Test
+    void aClusterMayBeginWithFewerNodesThanReplicas() {
+        assertThat(init(null, "--replication-factor", "16")).isEqualTo(1);
+        assertThat(err.toString()).contains("a replication factor is 1..15, not 16");
+        assertThat(init(null, "--replication-factor", "3")).isZero();
+        assertThat(printed.toString()).contains("Prepared cluster").doesNotContain("Warning");
+    }
+
+    @Test
     void unknownSettingIsRefused() {
         assertThat(init(null, "--set", "raft.hartbeat=50ms")).isEqualTo(1);
         assertThat(err.toString()).contains("raft.hartbeat", "raft.heartbeat");
@@ -164,7 +180,7 @@ class InitCommandTest {
             arguments.addAll(List.of("--ca", authority.toString()));
         }
         arguments.addAll(List.of(more));
-        return run(new StringWriter(), arguments.toArray(new String[0]));
+        return run(printed, arguments.toArray(new String[0]));
     }
 
     private int run(StringWriter out, String... arguments) {

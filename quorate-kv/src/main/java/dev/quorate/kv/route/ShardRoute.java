@@ -606,8 +606,7 @@ public final class ShardRoute {
         return group != null && group.replicas().contains(view.self());
     }
 
-    /// Null if a node has none, or announces the same as this one: a client that is redirected
-    /// there would return here for ever.
+    /// Null if a node has none, or announces the same as this one: that would be a redirect loop.
     private static @Nullable HostPort clientAddress(ClusterView view, NodeId id) {
         ClusterView.Node node = view.node(id);
         ClusterView.Node self = id.equals(view.self()) ? null : view.node(view.self());

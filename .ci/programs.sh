@@ -22,7 +22,8 @@ if [ ${#missing[@]} -gt 0 ]; then
     DEBIAN_FRONTEND=noninteractive $sudo apt-get install -q -y --no-install-recommends "${missing[@]}"
 fi
 
-# Debian has only an old Redis; conda-forge has the current Redis and Valkey.
+# Servers for import and export, separated by colons. Debian has only an old Redis;
+# conda-forge has the current Redis and Valkey.
 if [ -z "${QUORATE_TEST_SERVERS:-}" ]; then
     QUORATE_TEST_SERVERS=$(command -v redis-server)
     for server in redis-server valkey-server; do
@@ -43,7 +44,7 @@ if [ -z "${QUORATE_TEST_WEED:-}" ] && command -v micromamba >/dev/null; then
     [ -x "$QUORATE_TEST_WEED" ] || micromamba create -q -y -p "${QUORATE_TEST_WEED%/bin/weed}" -c conda-forge 'seaweedfs>=4.18' || exit 1
 fi
 
-# The control plane of Kubernetes, without a kubelet.
+# A directory with kube-apiserver, kube-controller-manager, kubectl and etcd.
 if [ -z "${QUORATE_TEST_KUBERNETES:-}" ] && command -v micromamba >/dev/null; then
     export QUORATE_TEST_KUBERNETES=$PWD/target/programs/kubernetes/bin
     [ -x "$QUORATE_TEST_KUBERNETES/kube-apiserver" ] ||

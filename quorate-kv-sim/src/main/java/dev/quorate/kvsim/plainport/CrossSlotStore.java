@@ -225,7 +225,10 @@ public final class CrossSlotStore extends SimProgram {
 
     private void replied(Operation operation, String reply) {
         cluster.event(operation.call.commands() + " replies " + reply);
-        boolean isRefused = reply.startsWith("-TRYAGAIN") || reply.startsWith("-CLUSTERDOWN");
+        boolean isRefused =
+                reply.startsWith("-TRYAGAIN")
+                        || reply.startsWith("-CLUSTERDOWN")
+                        || reply.startsWith(RespChannel.NOT_COPIED);
         boolean isUnknown = reply.startsWith("-UNKNOWN");
         if (isCalm && (isRefused || isUnknown) && !PipelineClient.isEndedByMerge(reply)) {
             throw cluster.unsafe("without any fault, " + operation.call + " replies " + reply);

@@ -32,6 +32,9 @@ import java.util.stream.Stream;
 /// Replies are text: `+OK`, `:1`, a string itself, `nil`, `[a,b]`, `-ERR` for any ordinary error,
 /// and `-` with the whole message for others.
 public final class RespChannel {
+    /// Begins the error of a large copy across slots that has timed out, and has no effect.
+    public static final String NOT_COPIED = "-ERR the value was not copied within";
+
     private static final InetSocketAddress ADDRESS =
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
@@ -184,7 +187,7 @@ public final class RespChannel {
                             Stream.generate(() -> parse(in))
                                     .limit(Integer.parseInt(line.substring(1)))
                                     .toList());
-            default -> line.startsWith("-ERR") ? "-ERR" : line;
+            default -> line.startsWith("-ERR") && !line.startsWith(NOT_COPIED) ? "-ERR" : line;
         };
     }
 

@@ -93,9 +93,16 @@ public sealed interface ClaimRequest {
     /// Replies with the token of a timed lock; 0 if this holder does not have it.
     ///
     /// @param number as in [ClientChange.Hold]
-    record Hold(String name, String holder, long number, Duration time) implements ClaimRequest {
+    /// @param expiryMicros log time after which a node does not propose it any more
+    record Hold(String name, String holder, long number, Duration time, long expiryMicros)
+            implements ClaimRequest {
         public Hold {
             var _ = new ClientChange.Hold("", name, holder, number, micros(time), 0);
+        }
+
+        /// A request without an expiry.
+        public Hold(String name, String holder, long number, Duration time) {
+            this(name, holder, number, time, Long.MAX_VALUE);
         }
 
         /// The entry for this request.

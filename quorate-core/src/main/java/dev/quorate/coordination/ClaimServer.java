@@ -247,6 +247,11 @@ public final class ClaimServer implements CoordinationMachine {
     }
 
     private void hold(ServedCall call, ClaimRequest.Hold hold) {
+        // the record of its release may be gone (rule C9)
+        if (context.logMicros > hold.expiryMicros()) {
+            call.fail("the request has arrived after its expiry, a log time as that of Q.INFO");
+            return;
+        }
         propose(
                 call,
                 hold.entry(call.user, context.logMicros),

@@ -25,6 +25,10 @@ public final class RetriedCall {
     /// How long after the deadline a write may still be applied; covers the error of log time.
     private static final long GRACE_MICROS = 5_000_000;
 
+    /// How long a request for a timed lock may take to reach a node. With the time that a node has
+    /// to log it, that is less than the minute for which its release is recorded (rule C9).
+    private static final long TIMED_REQUEST_MICROS = 15_000_000;
+
     /// Part of a node's refusal of an expiry that is minutes from its own time. That node, or the
     /// one that gave this client the log time, has started with a wrong clock and not compared it
     /// yet.
@@ -159,12 +163,13 @@ public final class RetriedCall {
         ClusterMap map = core.connections.map;
         boolean needsId =
                 map.hasProtocol2() ? command.isWrite() : command.kind() == ClientCommand.Kind.WRITE;
-        if (!needsId || !identity.isEmpty()) {
-            return true;
-        }
-        if (!map.hasLogTime(core.timers.now())) {
+        boolean lacksId = needsId && identity.isEmpty();
+        if ((lacksId || hasExpiry()) && !map.hasLogTime(core.timers.now())) {
             core.connections.probe(connection);
             return false;
+        }
+        if (!lacksId) {
+            return true;
         }
         long expiry = map.logMicros(core.timers.now()) + leftNanos() / 1_000 + GRACE_MICROS;
         place = map.hasProtocol2() ? core.series.next() : null;
@@ -173,6 +178,11 @@ public final class RetriedCall {
                         ? List.of("ID", core.newId(), Long.toString(expiry))
                         : place.words(expiry);
         return true;
+    }
+
+    /// Whether each attempt has an expiry of its own.
+    private boolean hasExpiry() {
+        return isTimedRequest && core.connections.map.hasProtocol2();
     }
 
     /// Lets the next attempt take a new id. No attempt with the present one may have been applied.
@@ -188,6 +198,10 @@ public final class RetriedCall {
     private List<String> words(boolean asksForKey) {
         List<String> words = new ArrayList<>(command.words());
         words.addAll(identity);
+        if (hasExpiry()) {
+            long expiry = core.connections.map.logMicros(core.timers.now()) + TIMED_REQUEST_MICROS;
+            words.addAll(List.of("EXPIRY", Long.toString(expiry)));
+        }
         if (asksForKey) {
             words.add("WITHKEY");
         }
@@ -232,6 +246,9 @@ public final class RetriedCall {
             } else if (error == null || RESULTS.contains(error.code())) {
                 end(new CallEnd.Replied(reply, time, connection.address));
             } else if (RETRIED.contains(error.code())) {
+                if (hasExpiry()) {
+                    core.connections.map.doubtLogTime(); // it may be the cause
+                }
                 retry(connection.address + ": " + error.message(), error.code().equals("UNKNOWN"));
             } else if (!identity.isEmpty() && error.message().contains(WRONG_EXPIRY)) {
                 core.connections.map.doubtLogTime();

@@ -536,6 +536,27 @@ class ClientCoreTest {
         assertThat(sent("Q.SESSION")).noneMatch(one -> one.text().contains("CLOSE"));
     }
 
+    @Test
+    void eachAttemptForATimedLockExpiresByTheLatestLogTime() {
+        protocol = 2;
+        step(() -> core.timedHolder("job").take(1_000, 10 * SECOND, ends::add));
+        assertThat(last().text()).endsWith(" 1000 EXPIRY " + (LOG_MICROS + 15_000_000));
+
+        logMicros += 600_000_000;
+        reply(last(), "-TRYAGAIN the request has arrived after its expiry");
+        pass(100);
+
+        assertThat(Long.parseLong(last().words().get(5)) - logMicros)
+                .isBetween(15_000_000L, 15_100_000L);
+    }
+
+    @Test
+    void aRequestForATimedLockHasNoExpiryInProtocol1() {
+        step(() -> core.timedHolder("job").take(1_000, 10 * SECOND, ends::add));
+
+        assertThat(last().text()).matches("Q.HOLD job \\S+ 1000");
+    }
+
     private void pay(String from) {
         step(() ->
                 core.call(

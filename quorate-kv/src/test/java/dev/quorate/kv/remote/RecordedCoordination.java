@@ -89,10 +89,10 @@ final class RecordedCoordination implements RemoteCoordination {
 
     @Override
     public CompletableFuture<OptionalLong> hold(
-            RemoteCaller caller, String name, String holder, Duration time) {
+            RemoteCaller caller, String name, String holder, Duration time, long expiryMicros) {
         return record(
                 holder.equals("me") ? OptionalLong.of(9) : OptionalLong.empty(),
-                "hold",
+                expiryMicros == Long.MAX_VALUE ? "hold" : "hold until " + expiryMicros,
                 name,
                 holder,
                 time);

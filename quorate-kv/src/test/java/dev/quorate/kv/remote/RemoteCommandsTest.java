@@ -164,6 +164,7 @@ class RemoteCommandsTest {
             {"Q.RELEASE 17 1", "release 17 1", "+OK"},
             {"Q.SESSION CLOSE 17", "close 17", "+OK"},
             {"Q.HOLD h me 1000", "hold h me PT1S", ":9"},
+            {"Q.HOLD h me 1000 expiry 77", "hold until 77 h me PT1S", ":9"},
             {"Q.HOLD h you 1000", "hold h you PT1S", "(null)"},
             {"Q.KEEP h me 2 0", "keep h me 2 PT0S", ":1"},
             {"Q.NEXT s", "next s 1", ":1"},

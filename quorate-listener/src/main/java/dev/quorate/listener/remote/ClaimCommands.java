@@ -112,7 +112,14 @@ final class ClaimCommands {
         String name = arguments.text("the name");
         String holder = arguments.text("the holder");
         Duration time = arguments.millis("the time", 1, HOLD_MILLIS_MAX);
-        return writing(node -> node.hold(caller, name, holder, time), RemoteReplies::token);
+        long expiryMicros = arguments.hasMore() ? expiry() : Long.MAX_VALUE;
+        return writing(
+                node -> node.hold(caller, name, holder, time, expiryMicros), RemoteReplies::token);
+    }
+
+    private long expiry() {
+        var _ = arguments.option("EXPIRY");
+        return arguments.number("the expiry", 0);
     }
 
     RemoteCommand keep() {

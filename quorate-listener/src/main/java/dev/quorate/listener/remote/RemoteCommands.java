@@ -70,7 +70,7 @@ public final class RemoteCommands {
                             .runs(claims(ClaimCommands::release)),
                     define("q.members", -3, "Returns the claims on a name.")
                             .runs(claims(ClaimCommands::members)),
-                    define("q.hold", 4, "Takes a timed lock.").runs(claims(ClaimCommands::hold)),
+                    define("q.hold", -4, "Takes a timed lock.").runs(claims(ClaimCommands::hold)),
                     define("q.keep", 5, "Changes the end of a timed lock.")
                             .runs(claims(ClaimCommands::keep)),
                     define("q.next", -2, "Returns numbers of a sequence.")

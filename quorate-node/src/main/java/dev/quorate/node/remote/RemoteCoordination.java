@@ -78,8 +78,16 @@ public interface RemoteCoordination {
             ClaimKind kind, String name, long knownVersion, Duration wait);
 
     /// `Q.HOLD`; the result is the token, or empty if another holder has the lock.
+    default CompletableFuture<OptionalLong> hold(
+            RemoteCaller caller, String name, String holder, Duration time) {
+        return hold(caller, name, holder, time, Long.MAX_VALUE);
+    }
+
+    /// `Q.HOLD` with `EXPIRY`.
+    ///
+    /// @param expiryMicros log time after which the request is refused
     CompletableFuture<OptionalLong> hold(
-            RemoteCaller caller, String name, String holder, Duration time);
+            RemoteCaller caller, String name, String holder, Duration time, long expiryMicros);
 
     /// `Q.KEEP`; the result is false if this holder's lock has ended.
     CompletableFuture<Boolean> keep(

@@ -125,10 +125,10 @@ final class ServedCoordination implements RemoteCoordination {
 
     @Override
     public CompletableFuture<OptionalLong> hold(
-            RemoteCaller caller, String name, String holder, Duration time) {
+            RemoteCaller caller, String name, String holder, Duration time, long expiryMicros) {
         return call(
                 caller,
-                () -> new ClaimRequest.Hold(name, holder, 0, time),
+                () -> new ClaimRequest.Hold(name, holder, 0, time, expiryMicros),
                 ServedCoordination::timedToken);
     }
 

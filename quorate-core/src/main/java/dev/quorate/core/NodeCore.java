@@ -397,7 +397,13 @@ public final class NodeCore {
         registry.openPending();
         requests.startBatches();
         int rounds = 0;
+        long appliedIndex = view().index();
         do {
+            // group 0 applies one batch in each round, and its backlog is finite
+            if (view().index() > appliedIndex) {
+                appliedIndex = view().index();
+                rounds = 0;
+            }
             if (++rounds > FLUSH_ROUNDS_MAX) {
                 throw new IllegalStateException(
                         "a turn does not end; touched: " + registry.touchedCount());

@@ -13,11 +13,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// With three zones, the loss of one costs no group its majority, whatever happened before.
+@Tag("full")
+@Tag("always")
 class ZoneLossTest {
     private static final PlacementOptions ALL_AT_ONCE = new PlacementOptions(5, 4096, 4096);
     private static final List<String> ZONES = List.of("a", "b", "c");

@@ -61,6 +61,8 @@ import org.slf4j.LoggerFactory;
 
 /// Each kind of failure at each place where a node calls the application. It is logged and shows in
 /// `health`, and the rest of the node continues.
+@Tag("full")
+@Tag("always")
 class UserFailuresTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String KEY = "k";
@@ -449,7 +451,6 @@ class UserFailuresTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("full")
     void theOtherServicesContinue(Fault fault) throws IOException {
         Armed atStart = new Armed("storedBytes", fault);
         ARMED.set(atStart);

@@ -11,9 +11,10 @@ import org.junit.jupiter.api.Test;
 /// VShards move between groups while clients work; the scenario checks every answer.
 ///
 /// Rule R19: otherwise a lagging replica of the source would reply with stale values.
+@Tag("full")
+@Tag("always")
 class ShardMovesTest {
     @Test
-    @Tag("full")
     void shardsArriveUnderFaults() {
         int moved = 0;
         int merged = 0;

@@ -18,6 +18,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// The files are compiled against the modules of this build. With `-Dtutorial.repository=URL`, the
 /// page's commands for Maven and Gradle build them from that release instead, with empty caches.
+@Tag("full")
+@Tag("always")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the page has commands of bash")
 class TutorialIT {
     private static final String REPOSITORY = System.getProperty("tutorial.repository", "");

@@ -16,7 +16,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The caller alternates [#next] and [#replied], and passes each the epoch that its routing table
 /// has for the watched key at that moment; 0 if it has none.
+///
+/// An epoch may begin with six digits that name the history of the data (ADR 21): a log index means
+/// something else in another cluster, and after a restore or a recovery.
 public final class WatchCursor {
+    /// Twelve digits remain for the epoch itself, which is an index in the log of group 0.
+    static final long EPOCHS = 1_000_000_000_000L;
+
     private static final long PAUSE_NANOS_MIN = 10_000_000;
     private static final long PAUSE_NANOS_MAX = 1_000_000_000;
 
@@ -44,13 +50,17 @@ public final class WatchCursor {
         /// @param index the owner keeps all changes after this one
         record Gone(long index) implements Step {}
 
-        /// End the watch: the key has moved without its changes.
+        /// End the watch: the key has moved without its changes, or the position is of another
+        /// history.
         record Moved() implements Step {}
 
         /// End the watch: no retry can succeed.
         record Refused(Rejected refusal) implements Step {}
     }
 
+    // 0 while the position names none
+    private long history;
+    private boolean isOfOtherHistory;
     private long epoch;
     private long index;
     private boolean asksLeader;
@@ -75,16 +85,47 @@ public final class WatchCursor {
     /// @hidden
     public WatchCursor(long epoch, long index, long entropy) {
         this.entropy = entropy;
-        this.epoch = epoch;
+        history = epoch / EPOCHS;
+        this.epoch = epoch % EPOCHS;
         this.index = index;
+    }
+
+    /// The number that is added to each epoch of a history.
+    ///
+    /// @param hash identifies the history
+    /// @hidden
+    public static long epochOffset(long hash) {
+        return (100_000L + Math.floorMod(hash, 900_000)) * EPOCHS;
+    }
+
+    /// The epoch of the present position, with its history.
+    ///
+    /// @hidden
+    public long epoch() {
+        return history * EPOCHS + epoch;
+    }
+
+    /// Whether the cause of [Step.Moved] is a position of another history.
+    ///
+    /// @hidden
+    public boolean isOfOtherHistory() {
+        return isOfOtherHistory;
     }
 
     /// The first step, and the one after a [Step.Deliver] or [Step.Pause].
     ///
     /// @param canFollow whether all replicas answer a [WatchRequest]
-    public Step next(long ownerEpoch, boolean canFollow) {
+    public Step next(long routedEpoch, boolean canFollow) {
+        long ownerHistory = routedEpoch / EPOCHS;
+        long ownerEpoch = routedEpoch % EPOCHS;
+        history = history == 0 ? ownerHistory : history;
         epoch = epoch == 0 ? ownerEpoch : epoch;
-        if (canFollow && ownerEpoch < epoch) {
+        isOfOtherHistory = ownerHistory != history;
+        // a routing table without a history may be from just before the end of an upgrade
+        if (isOfOtherHistory && ownerHistory != 0) {
+            return new Step.Moved();
+        }
+        if (isOfOtherHistory || (canFollow && ownerEpoch < epoch)) {
             // an earlier owner would take the index for one of its own log
             Step.Pause pause = backOff();
             behindNanos += group == null ? pause.nanos() : 0;
@@ -98,8 +139,9 @@ public final class WatchCursor {
     }
 
     /// The step after a request.
-    public Step replied(Step.Ask asked, Outcome outcome, long ownerEpoch) {
-        if (ownerEpoch != asked.request().ownerEpoch()) {
+    public Step replied(Step.Ask asked, Outcome outcome, long routedEpoch) {
+        long ownerEpoch = routedEpoch % EPOCHS;
+        if (ownerEpoch != asked.request().ownerEpoch() || routedEpoch / EPOCHS != history) {
             return new Step.Pause(0); // either owner may have answered
         }
         return switch (outcome) {
@@ -132,7 +174,7 @@ public final class WatchCursor {
                 index = upTo;
                 asksLeader = false;
                 waits = true;
-                yield new Step.Deliver(changes, epoch, upTo);
+                yield new Step.Deliver(changes, epoch(), upTo);
             }
             case ChangeReport.Compacted(long begins) -> {
                 // the leader may keep more than a replica that has restarted or lags

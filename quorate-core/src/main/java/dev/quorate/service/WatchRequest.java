@@ -10,6 +10,12 @@ import dev.quorate.types.BytesWriter;
 /// @param ownerEpoch the present epoch of the key's vShard in the client's routing table
 /// @param waits whether the reply is delayed while there are no changes
 public record WatchRequest(long epoch, long index, long ownerEpoch, boolean waits) {
+    /// Removes the digits that name a history from both epochs: state machines do not have them.
+    public WatchRequest {
+        epoch %= WatchCursor.EPOCHS;
+        ownerEpoch %= WatchCursor.EPOCHS;
+    }
+
     /// Appends the request.
     public BytesWriter write(BytesWriter out) {
         return out.i64(epoch).i64(index).i64(ownerEpoch).u8(waits ? 1 : 0);

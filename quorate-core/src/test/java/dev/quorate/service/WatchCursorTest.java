@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 class WatchCursorTest {
     private static final Service<Long, Long, Long> SERVICE = Counters.named("s");
     private static final String KEY = "k";
+    private static final long HISTORY = WatchCursor.epochOffset(1);
+    private static final long LATER_HISTORY = WatchCursor.epochOffset(2);
 
     private final TestGroup one = new TestGroup(1, SERVICE);
     private final TestGroup two = new TestGroup(2, SERVICE);
@@ -211,6 +213,44 @@ class WatchCursorTest {
                                 .map(step -> step.getClass().getSimpleName())
                                 .distinct())
                 .containsExactly("Pause", "Moved");
+    }
+
+    @Test
+    void aPositionOfAnotherHistoryEndsTheWatch() {
+        WatchCursor cursor = new WatchCursor(HISTORY + 1, 5);
+
+        assertThat(cursor.next(LATER_HISTORY + 1, true)).isEqualTo(new Step.Moved());
+        assertThat(cursor.isOfOtherHistory()).isTrue();
+    }
+
+    @Test
+    void aPositionFromBeforeAnUpgradeContinuesInThePresentHistory() {
+        WatchCursor cursor = new WatchCursor(1, 0);
+
+        Step.Ask ask = (Step.Ask) cursor.next(HISTORY + 1, true);
+
+        assertThat(ask.request()).isEqualTo(new WatchRequest(1, 0, 1, /* waits= */ false));
+        assertThat(cursor.replied(ask, reply(one, ask), HISTORY + 1))
+                .isInstanceOfSatisfying(
+                        Step.Deliver.class,
+                        step -> assertThat(step.epoch()).isEqualTo(HISTORY + 1));
+    }
+
+    @Test
+    void aPositionWaitsForANodeThatHasNotSeenTheEndOfTheUpgrade() {
+        WatchCursor cursor = new WatchCursor(HISTORY + 1, 5);
+
+        assertThat(cursor.next(1, true)).isInstanceOf(Step.Pause.class);
+        assertThat(cursor.next(HISTORY + 1, true)).isInstanceOf(Step.Ask.class);
+    }
+
+    @Test
+    void aReplyIsIgnoredIfARestoreHasBegunMeanwhile() {
+        WatchCursor cursor = new WatchCursor(HISTORY + 1, 0);
+        Step.Ask ask = (Step.Ask) cursor.next(HISTORY + 1, true);
+
+        assertThat(cursor.replied(ask, reply(one, ask), LATER_HISTORY + 1))
+                .isEqualTo(new Step.Pause(0));
     }
 
     @Test

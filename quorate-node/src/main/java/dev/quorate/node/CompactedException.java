@@ -1,8 +1,8 @@
 package dev.quorate.node;
 
 /// A [Watch] cannot continue, because the next changes are not kept any more: the client was away
-/// or slow for too long, or the key has moved before cluster version 4. Read the state, and watch
-/// from there.
+/// or slow for too long, the key has moved before cluster version 4, or a restore or a recovery has
+/// replaced the data. Read the state, and watch from there.
 public final class CompactedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -27,6 +27,13 @@ public final class CompactedException extends RuntimeException {
     static CompactedException moved() {
         return new CompactedException(
                 0, "the key has moved to another group, with another log: read the state again");
+    }
+
+    static CompactedException otherHistory() {
+        return new CompactedException(
+                0,
+                "this position is of another cluster, or from before a restore or a recovery: read"
+                        + " the state again");
     }
 
     /// All changes after this index are kept.

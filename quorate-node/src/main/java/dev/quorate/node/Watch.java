@@ -74,10 +74,11 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /// A place in the changes of a key, from which they can be watched. It may be stored.
+    /// A place in the changes of a key, from which they can be watched. It may be stored. From
+    /// cluster version 6 on, a watch ends with a [CompactedException] if its position is of another
+    /// cluster, or from before a restore or a recovery.
     ///
-    /// @param epoch since when the key's vShard belongs to the group whose log is meant; 0 for the
-    ///   present log
+    /// @param epoch identifies the log that is meant, see [Shards#epochOf]; 0 for the present log
     /// @param index all changes up to this log index are known
     public record Position(long epoch, long index) {}
 
@@ -265,6 +266,7 @@ public final class Watch implements AutoCloseable {
     private void execute(Step step, WatchCursor cursor) throws InterruptedException {
         switch (step) {
             case Step.Ask ask -> {
+                position = new Position(cursor.epoch(), ask.request().index());
                 Outcome outcome = send(ask);
                 execute(cursor.replied(ask, outcome, source.epoch()), cursor);
             }
@@ -276,7 +278,10 @@ public final class Watch implements AutoCloseable {
                 scheduler.sleep(nanos);
             }
             case Step.Gone(long index) -> throw new CompactedException(index);
-            case Step.Moved() -> throw CompactedException.moved();
+            case Step.Moved() ->
+                    throw cursor.isOfOtherHistory()
+                            ? CompactedException.otherHistory()
+                            : CompactedException.moved();
             case Step.Refused(Rejected refusal) -> throw new RejectedException(refusal);
         }
     }
@@ -289,7 +294,6 @@ public final class Watch implements AutoCloseable {
 
     private Outcome send(Step.Ask ask) throws InterruptedException {
         WatchRequest request = ask.request();
-        position = new Position(request.epoch(), request.index());
         Replica replica = ask.asksLeader() ? Replica.LEADER : Replica.ANY;
         CompletableFuture<Outcome> asked =
                 ask.follows()

@@ -126,6 +126,30 @@ class ServiceClientTest {
     }
 
     @Test
+    void aPositionOfAnotherClusterEndsTheWatch() {
+        Watch.Position stored;
+        try (Quorate node =
+                Quorate.startSingle(directory.resolve("earlier"), Services.of(Stock.SERVICE))) {
+            stored = node.service(Stock.SERVICE).readWithIndex("pen", 0).position();
+            assertThat(stored.epoch())
+                    .isEqualTo(
+                            node.shards()
+                                    .epochOf(KeySlot.vshardOf(Bytes.utf8("pen").toByteArray())));
+        }
+
+        try (Quorate node =
+                        Quorate.startSingle(
+                                directory.resolve("later"), Services.of(Stock.SERVICE));
+                Watch watch = node.service(Stock.SERVICE).watch("pen", stored, _ -> {})) {
+            assertThat(watch.ended())
+                    .failsWithin(Duration.ofMinutes(1))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(CompactedException.class)
+                    .withMessageContaining("another cluster");
+        }
+    }
+
+    @Test
     void noCallTurnsHalfASurrogatePairIntoAnotherText() {
         String half = "s\ud800";
         try (Quorate node = Quorate.startSingle(directory, Services.of(Stock.SERVICE))) {

@@ -3,7 +3,6 @@ package dev.quorate.listener.remote;
 import dev.quorate.listener.remote.RemoteCommand.Effect;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.node.Watch;
-import dev.quorate.node.remote.ClientPositions;
 import dev.quorate.node.remote.RemoteData;
 import dev.quorate.node.remote.RemoteError;
 import dev.quorate.node.remote.RemoteMessage;
@@ -43,7 +42,6 @@ final class EntityCommands {
     RemoteCommand read() {
         RemoteMessage message = message(/* isWrite= */ false);
         options("TIMEOUT", "WITHPOSITION");
-        ClientPositions positions = wantsPosition ? data.positions() : null;
         return new RemoteCommand(
                 Effect.READ,
                 false,
@@ -53,12 +51,10 @@ final class EntityCommands {
                                 data.read(message, limit),
                                 read -> {
                                     Reply result = new Reply.Bulk(read.result());
-                                    return positions == null
-                                            ? result
-                                            : Reply.list(
-                                                    result,
-                                                    RemoteReplies.position(
-                                                            positions.toClient(read.position())));
+                                    return wantsPosition
+                                            ? Reply.list(
+                                                    result, RemoteReplies.position(read.position()))
+                                            : result;
                                 }));
     }
 
@@ -136,15 +132,13 @@ final class EntityCommands {
         String key = arguments.text("the key");
         Watch.Position after = arguments.position();
         options("TIMEOUT");
-        ClientPositions positions = data.positions();
         return new RemoteCommand(
                 Effect.READ,
                 after != null,
                 caller,
                 () ->
                         RemoteReplies.of(
-                                data.changes(type, key, after, limit),
-                                changes -> RemoteReplies.changes(changes, positions)));
+                                data.changes(type, key, after, limit), RemoteReplies::changes));
     }
 
     private RemoteMessage message(boolean isWrite) {

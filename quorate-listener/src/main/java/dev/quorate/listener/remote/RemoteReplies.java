@@ -4,7 +4,6 @@ import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.listener.topology.Topology;
 import dev.quorate.node.Watch;
-import dev.quorate.node.remote.ClientPositions;
 import dev.quorate.node.remote.RemoteCoordination;
 import dev.quorate.node.remote.RemoteData;
 import dev.quorate.node.remote.RemoteError;
@@ -110,9 +109,9 @@ public final class RemoteReplies {
         return new Reply.Sequence(replies.stream().<Reply>map(Reply.Bulk::new).toList());
     }
 
-    static Reply changes(RemoteData.Changes changes, ClientPositions positions) {
+    static Reply changes(RemoteData.Changes changes) {
         return Reply.list(
-                position(positions.toClient(changes.position())),
+                position(changes.position()),
                 new Reply.Sequence(changes.events().stream().map(RemoteReplies::event).toList()));
     }
 

@@ -62,6 +62,13 @@ final class ChangePoll {
         long leftNanos = untilNanos - cluster.scheduler().nanos();
         switch (step) {
             case WatchCursor.Step.Deliver changes -> deliver(changes);
+            case WatchCursor.Step.Moved _ when cursor.isOfOtherHistory() ->
+                    result.completeExceptionally(
+                            new RemoteError(
+                                    RemoteError.Code.COMPACTED,
+                                    "this position is of another cluster, or from before a restore"
+                                            + " or a recovery: read again, and watch from that"
+                                            + " position"));
             case WatchCursor.Step.Gone _, WatchCursor.Step.Moved _ ->
                     result.completeExceptionally(
                             new RemoteError(

@@ -6,7 +6,6 @@ import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeInput;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityLimits;
-import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.Session;
@@ -55,7 +54,6 @@ public final class RemoteData {
     private final RemoteParts.Attempts attempts;
     private final @Nullable BudgetGate budget;
     private final LongSupplier logMicros;
-    private final Supplier<MetadataView> metadata;
     private final RemoteTransactions transactions;
     private final ResultShares shares;
     private final Map<String, RemoteTarget> targets = new ConcurrentHashMap<>();
@@ -74,8 +72,7 @@ public final class RemoteData {
         attempts = parts.attempts();
         budget = parts.budget();
         logMicros = parts.zero()::nowMicros;
-        metadata = parts.zero()::view;
-        shares = new ResultShares(attempts.limits(), metadata, logMicros);
+        shares = new ResultShares(attempts.limits(), parts.zero()::view, logMicros);
         transactions = new RemoteTransactions(node, parts.procedures(), parts.owner(), shares);
     }
 
@@ -203,15 +200,9 @@ public final class RemoteData {
         return guarded(() -> transactions.call(name, json, checked(id), idempotencyKey, limit));
     }
 
-    /// Translates positions for the present history. Take it before the call whose position it
-    /// gets.
-    public ClientPositions positions() {
-        return new ClientPositions(cluster.view().cluster(), metadata.get());
-    }
-
     /// `Q.CHANGES`.
     ///
-    /// @param after as the client has it; null to get only the present position
+    /// @param after null to get only the present position
     public CompletableFuture<Changes> changes(
             String type, String key, Watch.@Nullable Position after, Duration limit) {
         return guarded(() -> {
@@ -219,8 +210,7 @@ public final class RemoteData {
             RemoteTarget target = targetOf(type);
             return after == null
                     ? locate(target, type, key, limit)
-                    : new ChangePoll(cluster, target, key, positions().fromClient(after), limit)
-                            .start();
+                    : new ChangePoll(cluster, target, key, after, limit).start();
         });
     }
 

@@ -1,16 +1,21 @@
 package dev.quorate.node.runtime;
 
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.ClusterView.Reach;
+import dev.quorate.service.WatchCursor;
 import dev.quorate.swim.Liveness;
 import dev.quorate.swim.Transition;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.Hash64;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -47,6 +52,7 @@ public final class ViewTracker {
     private boolean changed;
     private volatile String firstStopped = "";
     private volatile @Nullable MetadataView published;
+    private volatile long epochOffset;
     private volatile ClusterView view;
 
     public ViewTracker(ClusterId cluster, NodeId self) {
@@ -75,11 +81,11 @@ public final class ViewTracker {
         return addresses;
     }
 
-    /// The epoch since which a vShard belongs to its present group; 0 before the first view. Any
-    /// thread.
+    /// The epoch since which a vShard belongs to its present group, with the history of the data; 0
+    /// before the first view. Any thread.
     public long epochOf(VShardId vshard) {
         MetadataView known = published;
-        return known == null ? 0 : known.routing().epochOf(vshard);
+        return known == null ? 0 : epochOffset + known.routing().epochOf(vshard);
     }
 
     /// The cluster version; the first one before the first view. Any thread.
@@ -186,6 +192,7 @@ public final class ViewTracker {
         }
         changed = false;
         if (metadata != null) {
+            epochOffset = epochOffsetOf(metadata);
             // before the view, so that it is never older
             published = metadata;
             view =
@@ -198,6 +205,14 @@ public final class ViewTracker {
                             groupOfVShard);
         }
         return true;
+    }
+
+    private long epochOffsetOf(MetadataView known) {
+        // a node of an earlier release would take the whole number for an epoch
+        return ClusterFeature.CLIENT_PROTOCOL_2.isIn(known.version())
+                ? WatchCursor.epochOffset(
+                        Hash64.of(Bytes.utf8(cluster + " " + ArchiveSettings.lineage(known))))
+                : 0;
     }
 
     /// Why this node cannot serve all groups that it hosts; empty if it can.

@@ -175,13 +175,14 @@ final class RecoveryPlanner {
             entries.addAll(IssuedNumbers.skipping(view));
             entries.addAll(ClientRules.afterLoss(view));
         }
-        if (!entries.isEmpty() && ClusterFeature.OUTBOX.isIn(view.version())) {
-            entries.add(TaskPause.after("a recovery"));
-        }
-        if (!entries.isEmpty() && ArchiveSettings.isOn(view)) {
+        // a data group may lack writes although group 0 is complete
+        if (!entries.isEmpty() || !plan.findings().stream().allMatch(GroupFinding::isComplete)) {
             entries.add(
                     new MetadataEntry.SetClusterSetting(
                             ArchiveSettings.RECOVERED, Long.toString(lastMicros())));
+        }
+        if (ClusterFeature.OUTBOX.isIn(view.version())) {
+            entries.add(TaskPause.after("a recovery"));
         }
         if (!entries.isEmpty()) {
             MetadataEntry batch = new MetadataEntry.Batch(entries);

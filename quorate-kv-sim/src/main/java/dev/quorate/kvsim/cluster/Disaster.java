@@ -4,14 +4,17 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.StoredReplica;
 import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
+import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.node.recovery.RecoveryWriter;
 import dev.quorate.raft.Entry;
+import dev.quorate.recovery.GroupFinding;
 import dev.quorate.recovery.GroupStep;
 import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.RecoveryRefused;
@@ -21,6 +24,7 @@ import dev.quorate.sim.StoredMachine;
 import dev.quorate.storage.Journal;
 import dev.quorate.storage.JournalReader;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -125,6 +129,9 @@ public final class Disaster implements Survivors {
         program.stop();
         program.lateSteps.stop();
         long lastNumber = lastNumber();
+        String lineage =
+                ArchiveSettings.lineage(
+                        Objects.requireNonNullElse(cluster.view(), MetadataView.EMPTY));
         List<NodeId> lost = all.stream().filter(node -> !survivors.contains(node)).toList();
         lost.forEach(cluster::retire);
         if (program.random.chance(0.3)) {
@@ -171,11 +178,25 @@ public final class Disaster implements Survivors {
         if (lastNumber() < lastNumber) {
             throw cluster.unsafe("after the recovery a sequence issues " + lastNumber + " again");
         }
+        requireMarked(decision, lineage);
         program.count("recoveries");
         if (decision.vshards().stream().anyMatch(found -> found.copiedFrom() != null)) {
             program.count("recoveries with copies");
         }
         return true;
+    }
+
+    /// Tasks wait (rule M13), and stored positions are invalid if a group may lack entries.
+    private void requireMarked(RecoveryDecision decision, String earlierLineage) {
+        MetadataView view = Objects.requireNonNull(cluster.view());
+        if (ClusterFeature.OUTBOX.isIn(view.version()) && TaskPause.causeIn(view).isEmpty()) {
+            throw cluster.unsafe("after the recovery tasks run without an operator");
+        }
+        if (!decision.plan().findings().stream().allMatch(GroupFinding::isComplete)
+                && ArchiveSettings.lineage(view).equals(earlierLineage)) {
+            throw cluster.unsafe(
+                    "the recovery may have lost writes, but the data's history has the same name");
+        }
     }
 
     private long lastNumber() {

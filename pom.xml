@@ -87,7 +87,7 @@
     <!-- flags every JVM of ours runs with: native QUIC and RocksDB need native access -->
     <jvm.native>--enable-native-access=ALL-UNNAMED</jvm.native>
     <!-- without the second compiler, whose work pays only in tests that compute for minutes -->
-    <surefire.args>-Xmx1g -XX:TieredStopAtLevel=1</surefire.args>
+    <surefire.args>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</surefire.args>
     <!-- for modules whose tests only compute; only Linux has the option for huge pages -->
     <simulation.args>-Xms1g -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</simulation.args>
     <!-- added for the fresh seeds, which compute for minutes in the second tier -->
@@ -221,6 +221,11 @@
               <!-- a process per module: its own compiling by the second compiler would never pay -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J-Xms512m</arg>
+              <arg>-J-Xmn384m</arg>
+              <!-- only Linux has the option for huge pages -->
+              <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+              <arg>-J-XX:+UseTransparentHugePages</arg>
               <arg>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic,-module,-exports</arg>
               <arg>-Werror</arg>
             </compilerArgs>

@@ -10,6 +10,10 @@
   <name>quorate-query</name>
   <description>Tables, and queries over all shards.</description>
 
+  <properties>
+    <tests.parallel>true</tests.parallel>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -12,6 +12,7 @@
 
   <properties>
     <tests.parallel>true</tests.parallel>
+    <tests.threads>3</tests.threads>
   </properties>
 
   <dependencies>

@@ -23,12 +23,15 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /// Allowed dependencies between modules and packages.
+@Tag("full")
+@Tag("always")
 class ArchitectureTest {
     private static final JavaClasses ALL =
             new ClassFileImporter()

@@ -137,6 +137,34 @@ class GrowthIT {
         }
     }
 
+    @Test
+    void aClusterOfOneFounderReportsItsSingleReplicasUntilTheFactorIsRaised() throws Exception {
+        Random random = new Random(0);
+        try (Fleet fleet = new Fleet(directory, 1, 1, GROUPS, Map.of("engine.kind", "memory"));
+                AdminClient client = new AdminClient()) {
+            fleet.startAll();
+            ReadyFile.Node founder = fleet.ready().nodes().getFirst();
+            assertThat(fleet.run(1, "groups", "replicas", "3").errors())
+                    .contains("Add nodes first");
+            for (int id = 2; id <= 3; id++) {
+                run(join(client, endpoint(founder), random, 0), random, 0);
+                awaitState(client, endpoint(founder), id, "active");
+            }
+            assertThat(fleet.run(1, "health").expect(3))
+                    .contains("replication factor is only 1", "quorate groups replicas 3");
+
+            fleet.run(1, "groups", "replicas", "3").expect(0);
+
+            await("all groups have three voters, and no problem remains")
+                    .atMost(TIMEOUT)
+                    .untilAsserted(() -> {
+                        assertThat(fleet.report(1).groups())
+                                .allSatisfy(group -> assertThat(group.voters()).hasSize(3));
+                        fleet.run(1, "health").expect(0);
+                    });
+        }
+    }
+
     /// Waits until no node has two replicas, or leads two groups, more than another one.
     private static void awaitBalance(ReadyFile.Node asked, int nodes) {
         await("%d nodes have equal shares".formatted(nodes))

@@ -13,6 +13,7 @@ import dev.quorate.node.directory.FoundingTicket;
 import dev.quorate.node.directory.KnownPeer;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
+import dev.quorate.placement.ReplicationFactor;
 import dev.quorate.transport.Certified;
 import dev.quorate.transport.ClusterCa;
 import dev.quorate.transport.IssuerStore;
@@ -212,6 +213,12 @@ public final class Founders {
                                 plan.groups(),
                                 replicas,
                                 CaCertificate.of(ClusterCa.der(authority.root())));
+        if (replicas < ReplicationFactor.FAULT_TOLERANT
+                && nodes.size() >= ReplicationFactor.FAULT_TOLERANT) {
+            List<MetadataEntry> entries = new ArrayList<>(batch.entries());
+            entries.add(ReplicationFactor.choice(replicas));
+            batch = new MetadataEntry.Batch(entries);
+        }
         return Founding.withFirstVersion(
                 replicas == plan.replicationFactor()
                         ? batch

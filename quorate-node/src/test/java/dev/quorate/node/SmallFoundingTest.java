@@ -2,12 +2,15 @@ package dev.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.placement.ReplicationFactor;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster with fewer founders than its replication factor.
+/// Clusters whose replication factor differs from the number of their founders.
 @Tag("full")
 class SmallFoundingTest {
     @TempDir Path root;
@@ -39,6 +42,25 @@ class SmallFoundingTest {
         }
     }
 
+    @Test
+    void aLowFactorForThreeFoundersCountsAsChosen() throws IOException {
+        List<Founder> three = new ArrayList<>();
+        for (String name : List.of("n1", "n2", "n3")) {
+            three.add(new Founder(root.resolve(name), Trio.freeAddress(), "", "", Map.of()));
+        }
+        Founders.prepare(
+                new Founders.Plan(
+                        three, /* groups= */ 1, /* replicationFactor= */ 1, root.resolve("ca")));
+
+        try (Quorate first = launch(root.resolve("n1"));
+                Quorate _ = launch(root.resolve("n2"));
+                Quorate _ = start(root.resolve("n3"))) {
+            MetadataView view = first.metadata().view();
+            assertThat(view.topology().nodes()).hasSize(3);
+            assertThat(ReplicationFactor.isOutgrown(view)).isFalse();
+        }
+    }
+
     private static int replicas(Quorate node) {
         return Objects.requireNonNull(node.view().group(new GroupId(1))).replicas().size();
     }
@@ -57,11 +79,14 @@ class SmallFoundingTest {
         return start(home);
     }
 
+    private static Quorate launch(Path home) throws IOException {
+        return Quorate.start(
+                QuorateConfig.load(home, Map.of(), Map.of()),
+                group -> new DurableRegisters(home.resolve("data/" + group)));
+    }
+
     private static Quorate start(Path home) throws IOException {
-        Quorate node =
-                Quorate.start(
-                        QuorateConfig.load(home, Map.of(), Map.of()),
-                        group -> new DurableRegisters(home.resolve("data/" + group)));
+        Quorate node = launch(home);
         assertThat(node.awaitReady(Duration.ofMinutes(2))).isTrue();
         return node;
     }

@@ -384,6 +384,14 @@ public final class AdminApi {
                             Done.class,
                             "Chooses the nodes that lead by their labels")
                     .with(Trait.NEEDS_BODY);
+    public static final AdminRoute<AdminRequests.ReplicaCount, Done> REPLICAS =
+            post(
+                            "/v1/placement/replicas",
+                            OPERATOR,
+                            AdminRequests.ReplicaCount.class,
+                            Done.class,
+                            "Sets the replication factor")
+                    .with(Trait.NEEDS_BODY);
     public static final AdminRoute<RebalanceMode, Done> REBALANCE_MODE =
             post(
                             "/v1/placement/automatic",

@@ -124,6 +124,9 @@ public final class AdminRequests {
         }
     }
 
+    /// Body of [AdminApi#REPLICAS].
+    public record ReplicaCount(@Doc(value = "of each data group", required = true) int replicas) {}
+
     /// Body of [AdminApi#CONSTRAIN].
     public record GroupConditions(
             @Doc("missing for all groups") @JsonDeserialize(using = IdFields.GroupField.class)

@@ -39,6 +39,7 @@ public final class PlacementService implements HttpService {
         AdminApi.PLAN_APPLY.serve(rules, (_, body) -> apply(body));
         AdminApi.CONSTRAIN.serve(rules, (_, body) -> constrain(body));
         AdminApi.PREFER_LEADERS.serve(rules, (_, body) -> preferLeaders(body.text()));
+        AdminApi.REPLICAS.serve(rules, (_, body) -> replicate(body.replicas()));
         AdminApi.REBALANCE_MODE.serve(rules, (_, body) -> change(body.automatic()));
     }
 
@@ -82,6 +83,13 @@ public final class PlacementService implements HttpService {
                         ? "Leaders are spread over all nodes."
                         : "Groups are led by nodes with %s, where they have a replica on one."
                                 .formatted(conditions));
+    }
+
+    private Done replicate(int factor) {
+        node.vshards().setReplicationFactor(factor);
+        return new Done(
+                "The replication factor is %d. `quorate groups` shows the replicas."
+                        .formatted(factor));
     }
 
     private void forecast(ServerRequest request, ServerResponse response) {

@@ -33,6 +33,7 @@ import picocli.CommandLine.Parameters;
             GroupsCommand.Merge.class,
             GroupsCommand.Move.class,
             GroupsCommand.Abort.class,
+            ReplicasCommand.class,
             ConstrainCommand.class,
             PreferLeadersCommand.class,
         })

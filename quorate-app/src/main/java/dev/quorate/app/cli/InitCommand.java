@@ -190,9 +190,7 @@ public final class InitCommand implements Callable<Integer> {
         }
         if (replicationFactor == null && founders.size() < REPLICAS) {
             out.println(
-                    ("Warning: the replication factor is %d and stays so when nodes join, so no"
-                                    + " node may fail. If this cluster is to grow, prepare it with"
-                                    + " --replication-factor %d instead.")
+                    "Warning: the replication factor is %d and stays so when nodes join, so no node may fail. If this cluster is to grow, prepare it with --replication-factor %d, or raise it later with `quorate groups replicas`."
                             .formatted(founders.size(), REPLICAS));
         }
         out.flush();

@@ -172,7 +172,10 @@ public final class ProblemChecks {
         if (view.topology().nodes().size() > store.nodes().size()) {
             kinds.add(Problem.Kind.NODE_DOWN);
         }
-        if (store.nodes().size() < cluster.config().replicas()
+        // no operator has confirmed a low replication factor
+        boolean isFactorLow = cluster.config().replicas() < 3 && store.nodes().size() >= 3;
+        if (isFactorLow
+                || store.nodes().size() < cluster.config().replicas()
                 || view.routing().groups().stream()
                         .flatMap(group -> group.voters().stream())
                         .anyMatch(voter -> !store.nodes().contains(voter.node()))) {

@@ -16,6 +16,7 @@ import dev.quorate.placement.GroupMerges;
 import dev.quorate.placement.HotGroup;
 import dev.quorate.placement.PlacementConstraints;
 import dev.quorate.placement.Rebalancer;
+import dev.quorate.placement.ReplicationFactor;
 import dev.quorate.placement.WhatIf;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
@@ -204,6 +205,14 @@ public final class VShards {
         new PlacementConstraints(view).verifyLeaders(conditions);
         metadata.commit(
                 new MetadataEntry.SetClusterSetting(ClusterSettings.LEADERS, conditions.strip()));
+    }
+
+    /// Sets the number of replicas of each data group. Replicas are then added or removed while
+    /// clients use the groups.
+    ///
+    /// @throws IllegalArgumentException if there are too few nodes, or it would be lowered below 3
+    public void setReplicationFactor(int factor) {
+        metadata.commit(ReplicationFactor.change(metadata.current(), factor));
     }
 
     /// Starts to merge a group into another one: all its vShards move there, and then it is

@@ -8,6 +8,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.node.health.Problem.Kind;
 import dev.quorate.placement.Placement;
+import dev.quorate.placement.ReplicationFactor;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
@@ -74,6 +75,9 @@ final class GroupProblems {
                                 .begunAt(evidence.since(Symptoms.Kind.MISMATCH, id.value())));
             }
         }
+        if (ReplicationFactor.isOutgrown(evidence.metadata())) {
+            all.add(lowFactor(Placement.replicationFactor(evidence.metadata())));
+        }
         if (evidence.metadata().routing().groups().isEmpty()) {
             // the reason for which this node has no metadata may be in its replica of group 0
             rules.judgeReplicas(
@@ -86,6 +90,15 @@ final class GroupProblems {
                 .forEach(report -> all.add(hungDisk(report.id())));
         rules.groups.forEach((finding, ids) -> all.add(rules.problem(finding, ids)));
         return all;
+    }
+
+    private static Problem lowFactor(int factor) {
+        return Kind.REPLICAS_MISSING.warning(
+                "cluster",
+                "The replication factor is only %d, although there are three or more nodes: the failure of one node stops groups, and may lose data."
+                        .formatted(factor),
+                "Run `quorate groups replicas 3`, or confirm the present factor with `quorate groups replicas %d`."
+                        .formatted(factor));
     }
 
     private static Problem hungDisk(NodeId node) {

@@ -1,7 +1,9 @@
 package dev.quorate.node.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataOutcome;
@@ -13,6 +15,7 @@ import dev.quorate.metadata.SequenceEntries;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.node.health.Problem.Kind;
 import dev.quorate.node.health.Problem.Severity;
+import dev.quorate.placement.ReplicationFactor;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.ClusterVersion;
@@ -126,6 +129,23 @@ class ProblemRulesTest {
         first.uptimeSeconds = 3;
 
         assertThat(only(Kind.VSHARDS_UNSERVED).vshards().size()).isEqualTo(1_024);
+    }
+
+    @Test
+    void aLowReplicationFactorIsReportedUntilItIsRaisedOrConfirmed() {
+        set(ClusterSettings.REPLICATION_FACTOR, "1");
+        assertThat(only(Kind.REPLICAS_MISSING).remedy())
+                .contains("`quorate groups replicas 3`", "`quorate groups replicas 1`");
+
+        apply(ReplicationFactor.change(view, 1));
+        assertThat(problems()).isEmpty();
+
+        apply(ReplicationFactor.change(view, 3));
+        assertThat(problems()).isEmpty();
+        assertThatThrownBy(() -> ReplicationFactor.change(view, 2))
+                .hasMessageContaining("cannot be lowered below 3");
+        assertThatThrownBy(() -> ReplicationFactor.change(view, 4))
+                .hasMessageContaining("only 3 can take replicas");
     }
 
     @Test

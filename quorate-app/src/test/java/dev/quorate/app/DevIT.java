@@ -27,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.JedisCluster;
 
 /// Tests of `quorate dev`, the first command of the README.
+@Tag("full")
+@Tag("always")
 class DevIT {
     @TempDir private Path directory;
 
@@ -111,7 +113,6 @@ class DevIT {
     }
 
     @Test
-    @Tag("full")
     void differentOptionsForAnExistingClusterAreRefused() throws Exception {
         try (DevProcess dev = Clusters.start(directory, "--nodes", "1", "--groups", "2")) {
             assertThat(dev.stop()).isTrue();

@@ -24,10 +24,13 @@ import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes in one process over real QUIC and real files.
+@Tag("full")
+@Tag("always")
 class ThreeNodesTest {
     private static final int GROUPS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(20);

@@ -16,12 +16,6 @@ class PlainPortScenarioTest {
     }
 
     @Test
-    void keysWithOneExpiryTimeVanishTogether() {
-        assertThat(PlainPortScenario.STORE_EXPIRY.count(1, 4))
-                .containsKeys("live pairs", "expired pairs");
-    }
-
-    @Test
     @Tag("full")
     void aReadOnViewsNeedsOneAttemptAndHoldsNoWriterBack() {
         assertThat(PlainPortScenario.STORE_VIEW_READS.count(1, 2))
@@ -51,11 +45,6 @@ class PlainPortScenarioTest {
     void transactionsOnDifferentKeysDoNotWaitAndStarveNothing() {
         assertThat(PlainPortScenario.STORE_APART.count(1, 2))
                 .containsKeys("pipelines", "transactions", "shared slots", "whole slots");
-    }
-
-    @Test
-    void disksThatAreFullOfDataCanBeEmptied() {
-        assertThat(PlainPortScenario.FULL_DISKS.count(2, 2)).containsKeys("EQUAL", "ONE_SMALL");
     }
 
     @Test

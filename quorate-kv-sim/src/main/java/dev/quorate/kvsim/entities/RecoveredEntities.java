@@ -66,12 +66,8 @@ public record RecoveredEntities(SimEntities program, EntityClients clients)
     /// What `quorate recover` opens rows with, unless it is given machines.
     ///
     /// @param unknown receives the commands that it cannot apply
-    private static StateMachine store(GroupId group, List<UnknownCommand> unknown) {
-        return new StoreMachine(
-                group,
-                new StoreMachine.Sizes(12_000, 100),
-                StoreMachine.Observer.NONE,
-                new SimEngine()) {
+    private StateMachine store(GroupId group, List<UnknownCommand> unknown) {
+        return new StoreMachine(group, program.sizes, StoreMachine.Observer.NONE, new SimEngine()) {
             @Override
             public List<Bytes> apply(List<StateMachine.Command> commands) {
                 try {

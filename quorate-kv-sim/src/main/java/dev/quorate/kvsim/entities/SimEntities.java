@@ -107,7 +107,7 @@ public final class SimEntities extends SimProgram {
     }
 
     private final Set<NodeId> upgraded = new TreeSet<>();
-    private final StoreMachine.Sizes sizes;
+    final StoreMachine.Sizes sizes;
     private final TreeMap<NodeId, Running> ready = new TreeMap<>();
     private final Set<VShardId> used = new TreeSet<>(List.of(new VShardId(0)));
     private final SimScheduler callers;

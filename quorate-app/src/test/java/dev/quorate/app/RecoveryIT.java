@@ -51,9 +51,11 @@ class RecoveryIT {
     void theLastNodeContinuesWithoutTheLostOnes() throws Exception {
         try (Fleet fleet = new Fleet(directory, GROUPS, Map.of())) {
             fleet.startAll();
+            fleet.run(3, "token", "create").expect(0);
             loseTwoNodes(fleet);
             recover(fleet.home(3));
             fleet.start(3);
+            assertThat(fleet.run(3, "token", "list").expect(0)).contains("aborted");
             awaitProblems(
                     fleet, "replicas-missing, critical", "In g1, g2, only 1 of 3 replicas run");
             try (AdminClient client = new AdminClient()) {

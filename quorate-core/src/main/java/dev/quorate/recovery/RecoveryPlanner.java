@@ -17,6 +17,7 @@ import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.metadata.rules.ClientRules;
+import dev.quorate.metadata.rules.TokenRules;
 import dev.quorate.raft.Entry;
 import dev.quorate.session.GroupEntry;
 import dev.quorate.shard.ShardChange;
@@ -172,8 +173,7 @@ final class RecoveryPlanner {
             }
         }
         if (!plan.finding(GroupId.METADATA).isComplete()) {
-            entries.addAll(IssuedNumbers.skipping(view));
-            entries.addAll(ClientRules.afterLoss(view));
+            allowForLostMetadata(entries);
         }
         // a data group may lack writes although group 0 is complete
         if (!entries.isEmpty() || !plan.findings().stream().allMatch(GroupFinding::isComplete)) {
@@ -239,6 +239,13 @@ final class RecoveryPlanner {
                 .mapToLong(one -> one.stored().log().lastStampMicros())
                 .max()
                 .orElse(0);
+    }
+
+    /// Skips or ends what the lost entries of group 0 may have issued, used or withdrawn.
+    private void allowForLostMetadata(List<MetadataEntry> entries) {
+        entries.addAll(IssuedNumbers.skipping(view));
+        entries.addAll(ClientRules.afterLoss(view));
+        entries.addAll(TokenRules.afterLoss(view, survivors.nodes()));
     }
 
     private void endOperations(List<MetadataEntry> entries) {

@@ -19,6 +19,7 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataOutcome;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeState;
+import dev.quorate.metadata.rules.TokenRules;
 import dev.quorate.placement.Placement;
 import dev.quorate.placement.PlacementOptions;
 import dev.quorate.placement.SilentNodes;
@@ -93,6 +94,20 @@ class JoinTokenPolicyTest {
         assertRefusedForGood(present(41));
         metadata.pass(2 * HOUR);
         assertThat(JoinTokenPolicy.overdue(metadata.view(), metadata.now())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRecoveryEndsATokenInUseAndKeepsOnlyASurvivingPresenter(boolean hasSurvived) {
+        bind(40);
+
+        TokenRules.afterLoss(metadata.view(), List.of(hasSurvived ? N4 : new NodeId(1)))
+                .forEach(this::apply);
+
+        assertThat(metadata.view().isRevoked(N4)).isEqualTo(!hasSurvived);
+        metadata.pass(JoinTokenPolicy.LEASE_MICROS);
+        assertRefusedForGood(present(41));
+        assertThat(TokenRules.afterLoss(metadata.view(), List.of(N4))).isEmpty();
     }
 
     @Test

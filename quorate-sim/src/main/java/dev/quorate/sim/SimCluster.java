@@ -253,6 +253,11 @@ public final class SimCluster {
         return draw.variant.isHarsh();
     }
 
+    /// Whether the seed is one of every so many, for a variation that draws no random number.
+    public boolean isOneIn(int seeds) {
+        return Math.floorMod(draw.seed, seeds) == seeds - 1;
+    }
+
     /// A build for [#create]: the latest, and for every fifth seed one from `oldest` on.
     public int drawBuild(int oldest) {
         return draw.build(oldest);

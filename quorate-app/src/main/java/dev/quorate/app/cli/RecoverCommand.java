@@ -122,17 +122,18 @@ public final class RecoverCommand implements Callable<Integer> {
         if (document.mayLackMetadata()) {
             print(
                     isJson,
-                    "Warning: users, passwords, join tokens and keys that were revoked recently may"
-                        + " be valid again. Before clients can reach the nodes, repeat those"
-                        + " changes: see `ACL LIST`, `quorate user list`, `quorate token list` and"
-                        + " `quorate cert show`.");
+                    "Warning: users, passwords and keys that were revoked recently may be valid"
+                        + " again. Before clients can reach the nodes, repeat those changes: see"
+                        + " `ACL LIST`, `quorate user list` and `quorate cert show`. The recovery"
+                        + " withdraws all open join tokens.");
         }
         if (apply) {
             if (!recovery.isBegun()) {
                 requireDecided(document);
             }
             confirmation.require(
-                    "Recover? The lost nodes are refused for good, and writes may be lost.");
+                    "Recover? The lost nodes are refused for good, and writes may be lost"
+                            + (document.mayLackMetadata() ? ", also revocations of users." : "."));
             List<Path> copies = recovery.apply(System.currentTimeMillis());
             print(isJson, "Recovered: start the nodes, then join new ones.");
             copies.forEach(copy -> print(isJson, "The state before is in " + copy + "."));

@@ -15,11 +15,15 @@ import dev.quorate.metadata.JoinTokenState;
 import dev.quorate.metadata.JoinTokenState.Lifecycle;
 import dev.quorate.metadata.JoinTokenState.Presenter;
 import dev.quorate.metadata.JoinTokenTransition;
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataOutcome;
 import dev.quorate.metadata.MetadataOutcome.Rejected;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.Sha256;
 import dev.quorate.metadata.TokenStateMirror;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +31,29 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A token can be bound to 16 keys in turn. When the table is full, a new token replaces the one
 /// that ended first.
-final class TokenRules {
+public final class TokenRules {
     private TokenRules() {}
+
+    /// The entries that end all open tokens in a recovery: group 0 may have lost their use or their
+    /// withdrawal.
+    public static List<MetadataEntry> afterLoss(MetadataView view, List<NodeId> survivors) {
+        List<MetadataEntry> entries = new ArrayList<>();
+        for (JoinTokenState token : view.tokens().tokens()) {
+            if (token.isSpent()) {
+                continue;
+            }
+            Presenter presenter = token.presenter();
+            // a withdrawal also revokes the presenter's key
+            entries.add(
+                    presenter != null
+                                    && survivors.contains(presenter.node())
+                                    && !view.isRevoked(presenter.node())
+                            ? new JoinTokenTransition.MarkConsumed(
+                                    token.hash(), presenter.spkiSha256(), presenter.node())
+                            : new JoinTokenTransition.MarkAborted(token.hash()));
+        }
+        return entries;
+    }
 
     static MetadataOutcome apply(MetadataDraft draft, JoinTokenTransition change) {
         JoinTokenState token = draft.tokens.token(change.tokenHash());

@@ -6,6 +6,8 @@ import dev.quorate.core.StoredReplica;
 import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.IssuedNumbers;
+import dev.quorate.metadata.JoinTokenState;
+import dev.quorate.metadata.JoinTokenTransition;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RegistryChange;
@@ -48,11 +50,14 @@ public final class Disaster implements Survivors {
     private static final RegistryKey SEQUENCE =
             new RegistryKey(IssuedNumbers.SEQUENCE, "orders", "");
 
+    private static final Bytes TOKEN = Bytes.utf8("t".repeat(32));
+
     private final Map<NodeId, JournalReader> journals = new TreeMap<>();
     private final SimProgram program;
     private final SimCluster cluster;
     private final List<NodeId> all;
     private final List<NodeId> survivors;
+    private final boolean usesToken;
 
     /// The part that depends on the program.
     public interface Judge {
@@ -86,12 +91,19 @@ public final class Disaster implements Survivors {
                         .stream()
                         .sorted()
                         .toList();
+        usesToken = cluster.isOneIn(8);
     }
 
     /// Makes survivors miss what follows, all of it or the entries of one group, while vShards
     /// move.
     public void fallBehind() {
         cluster.simulation().heal().run(Duration.ofMillis(300));
+        if (usesToken) {
+            cluster.propose(
+                    program.random.pick(all),
+                    new JoinTokenTransition.Register(TOKEN, Long.MAX_VALUE));
+            cluster.simulation().run(Duration.ofMillis(300));
+        }
         GroupId missed = new GroupId(program.random.nextInt(cluster.config().groups() + 1));
         boolean splits = missed.equals(GroupId.METADATA);
         MetadataView view = Objects.requireNonNull(cluster.view());
@@ -109,6 +121,9 @@ public final class Disaster implements Survivors {
                 program.random.pick(all),
                 new RegistryChange.Put(
                         SEQUENCE, Bytes.utf8("1000"), /* owner= */ null, RegistryChange.ABSENT));
+        if (usesToken) {
+            cluster.propose(program.random.pick(all), new JoinTokenTransition.MarkAborted(TOKEN));
+        }
     }
 
     private void moveTo(GroupId target) {
@@ -129,6 +144,7 @@ public final class Disaster implements Survivors {
         program.stop();
         program.lateSteps.stop();
         long lastNumber = lastNumber();
+        boolean wasWithdrawn = hasToken(JoinTokenState.Lifecycle.ABORTED);
         String lineage =
                 ArchiveSettings.lineage(
                         Objects.requireNonNullElse(cluster.view(), MetadataView.EMPTY));
@@ -178,6 +194,9 @@ public final class Disaster implements Survivors {
         if (lastNumber() < lastNumber) {
             throw cluster.unsafe("after the recovery a sequence issues " + lastNumber + " again");
         }
+        if (wasWithdrawn && hasToken(JoinTokenState.Lifecycle.ISSUED)) {
+            throw cluster.unsafe("after the recovery a withdrawn join token is valid again");
+        }
         requireMarked(decision, lineage);
         program.count("recoveries");
         if (decision.vshards().stream().anyMatch(found -> found.copiedFrom() != null)) {
@@ -197,6 +216,12 @@ public final class Disaster implements Survivors {
             throw cluster.unsafe(
                     "the recovery may have lost writes, but the data's history has the same name");
         }
+    }
+
+    private boolean hasToken(JoinTokenState.Lifecycle lifecycle) {
+        MetadataView view = cluster.view();
+        JoinTokenState token = view == null ? null : view.tokens().token(TOKEN);
+        return token != null && token.lifecycle() == lifecycle;
     }
 
     private long lastNumber() {

@@ -4,6 +4,7 @@ import dev.quorate.metadata.CaCertificate;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.NodeInfo;
+import dev.quorate.placement.ReplicationFactor;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
@@ -32,7 +33,6 @@ public final class Formation {
 
     private static final int WITNESSES_MAX = 8;
     private static final long PAUSE_NANOS = 500_000_000;
-    private static final int REPLICATION_FACTOR = 3;
 
     /// What the caller does next.
     public sealed interface Step {}
@@ -70,11 +70,11 @@ public final class Formation {
 
         /// The founding entry. Groups of fewer than three founders grow when nodes join.
         public MetadataEntry.Batch entry(ClusterId cluster, int groups, CaCertificate authority) {
-            int replicas = Math.min(REPLICATION_FACTOR, founders.size());
+            int replicas = Math.min(ReplicationFactor.FAULT_TOLERANT, founders.size());
             MetadataEntry.Batch batch =
                     Founding.batch(cluster, nodes(), groups, replicas, authority);
             return Founding.withFirstVersion(
-                    Founding.growingTo(REPLICATION_FACTOR, batch), nodes());
+                    Founding.growingTo(ReplicationFactor.FAULT_TOLERANT, batch), nodes());
         }
     }
 

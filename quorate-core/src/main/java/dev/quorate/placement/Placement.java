@@ -29,8 +29,6 @@ public final class Placement {
     /// group 0 as learners.
     public static final String PAUSED = "paused";
 
-    private static final int REPLICATION_FACTOR = 3;
-
     private final MetadataView view;
     private final PlacementPlan plan;
     private final NodeInventory inventory;
@@ -109,7 +107,7 @@ public final class Placement {
     /// Number of replicas of each data group.
     public static int replicationFactor(MetadataView view) {
         String value = view.settings().get(ClusterSettings.REPLICATION_FACTOR);
-        return value == null ? REPLICATION_FACTOR : Integer.parseInt(value);
+        return value == null ? ReplicationFactor.FAULT_TOLERANT : Integer.parseInt(value);
     }
 
     static boolean isPaused(MetadataView view) {

@@ -1,14 +1,17 @@
 package dev.quorate.placement;
 
 import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.SettingVersions;
 import java.util.List;
 
 /// Changes of the replication factor. A cluster that was founded with one or two nodes keeps that
 /// many replicas when nodes join, until an operator chooses another number.
 public final class ReplicationFactor {
-    /// The fewest replicas with which a group survives the failure of a node.
+    /// The fewest replicas with which a group survives the failure of a node, and the default.
     public static final int FAULT_TOLERANT = 3;
 
     private ReplicationFactor() {}
@@ -24,7 +27,7 @@ public final class ReplicationFactor {
                         .equals(view.settings().get(ClusterSettings.CHOSEN_FACTOR));
     }
 
-    /// The entry that sets the factor.
+    /// The entry that sets the factor. Group 0 rejects it if the factor was set after the view.
     ///
     /// @throws IllegalArgumentException if there are too few nodes, or groups would lose their
     ///   fault tolerance
@@ -41,11 +44,32 @@ public final class ReplicationFactor {
                     "A replication factor of %d needs as many nodes, and only %d can take replicas. Add nodes first."
                             .formatted(factor, nodes(view)));
         }
-        return new MetadataEntry.Batch(
-                List.of(
-                        new MetadataEntry.SetClusterSetting(
-                                ClusterSettings.REPLICATION_FACTOR, Integer.toString(factor)),
-                        choice(factor)));
+        if (factor > present) {
+            requireAllowedNodes(view, factor);
+        }
+        MetadataEntry.SetClusterSetting setting =
+                new MetadataEntry.SetClusterSetting(
+                        ClusterSettings.REPLICATION_FACTOR, Integer.toString(factor));
+        MetadataEntry guarded =
+                SettingVersions.versioned(setting, SettingVersions.of(setting.key(), view));
+        boolean hasVersions = MetadataCodec.versionOf(guarded) <= view.version();
+        return new MetadataEntry.Batch(List.of(hasVersions ? guarded : setting, choice(factor)));
+    }
+
+    /// Placement would put the further replicas on nodes that the operator has excluded.
+    private static void requireAllowedNodes(MetadataView view, int factor) {
+        NodeInventory inventory = new NodeInventory(view, SilentNodes.NONE);
+        for (GroupInfo group : view.routing().groups()) {
+            long allowed =
+                    inventory.usable().stream()
+                            .filter(node -> inventory.isAllowed(group, node))
+                            .count();
+            if (allowed < factor) {
+                throw new IllegalArgumentException(
+                        "A replication factor of %d needs as many nodes, and only %d satisfy the constraints of %s. Label or add nodes first."
+                                .formatted(factor, allowed, group.id()));
+            }
+        }
     }
 
     /// The entry that records an operator's choice.

@@ -6,6 +6,7 @@ import dev.quorate.app.cluster.EngineKind;
 import dev.quorate.node.Founders;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.directory.StartRefused;
+import dev.quorate.placement.ReplicationFactor;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.UserText;
 import java.io.IOException;
@@ -33,7 +34,6 @@ import picocli.CommandLine.Spec;
             "Copy each directory to its machine and start it there; keep ca.key" + " secret.",
         })
 public final class InitCommand implements Callable<Integer> {
-    private static final int REPLICAS = 3;
     private static final int ADDRESSES = 3;
 
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -143,7 +143,9 @@ public final class InitCommand implements Callable<Integer> {
                                             Files.readAllBytes(requests.get(founders.size())))));
         }
         int replicas =
-                replicationFactor == null ? Math.min(REPLICAS, founders.size()) : replicationFactor;
+                replicationFactor == null
+                        ? Math.min(ReplicationFactor.FAULT_TOLERANT, founders.size())
+                        : replicationFactor;
         Path ca = authority == null ? root.resolve("ca") : authority;
         if (authority != null && !Files.exists(ca.resolve("ca.key"))) {
             throw new CommandFailure("No cluster was created: missing " + ca.resolve("ca.key"));
@@ -188,10 +190,10 @@ public final class InitCommand implements Callable<Integer> {
         for (Founders.Founder founder : founders) {
             out.println("  quorate start --dir " + founder.directory());
         }
-        if (replicationFactor == null && founders.size() < REPLICAS) {
+        if (replicationFactor == null && founders.size() < ReplicationFactor.FAULT_TOLERANT) {
             out.println(
                     "Warning: the replication factor is %d and stays so when nodes join, so no node may fail. If this cluster is to grow, prepare it with --replication-factor %d, or raise it later with `quorate groups replicas`."
-                            .formatted(founders.size(), REPLICAS));
+                            .formatted(founders.size(), ReplicationFactor.FAULT_TOLERANT));
         }
         out.flush();
     }

@@ -10,15 +10,13 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
-import dev.quorate.metadata.RegistryValue;
+import dev.quorate.metadata.SettingVersions;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.identity.GroupZero;
-import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Unicode;
 import java.time.Duration;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
 
@@ -94,7 +92,7 @@ public final class SharedSettings {
                 && !name.isEmpty()
                 && name.length() <= RegistryKey.TEXT_LENGTH_MAX) {
             try {
-                long _ = call.commit(versioned(change, RegistryChange.ANY));
+                long _ = call.commit(SettingVersions.versioned(change, RegistryChange.ANY));
                 return;
             } catch (RejectedException refused) {
                 // a full registry must not block settings, and an invalid value is refused below
@@ -106,23 +104,9 @@ public final class SharedSettings {
         long _ = call.commit(change);
     }
 
-    /// The change together with a new version of its setting. The entry of a setting has no
-    /// condition, but that of the registry has one.
-    private static MetadataEntry versioned(SetClusterSetting change, long expected) {
-        return new MetadataEntry.Batch(
-                List.of(
-                        new RegistryChange.Put(
-                                keyOf(change.key()), Bytes.EMPTY, /* owner= */ null, expected),
-                        change));
-    }
-
     private static void requireUnicode(String name, String value) {
         Unicode.require(name, "the name of a setting");
         Unicode.require(value, "the value of a setting");
-    }
-
-    private static RegistryKey keyOf(String name) {
-        return new RegistryKey(Leftovers.SETTING, name, "");
     }
 
     /// Frees the quota of deleted settings before a new one needs it.
@@ -157,19 +141,15 @@ public final class SharedSettings {
             return true;
         }
         makeRoom(call, name);
-        RegistryKey key = keyOf(name);
-        long seen = versionOf(key, view);
+        long seen = SettingVersions.of(name, view);
         if (seen == RegistryChange.ABSENT
                 && !before.isEmpty()
                 && ClusterFeature.GUARDED_SETTINGS.isIn(view.version())) {
             // "absent" would also match after the setting was deleted and dropped meanwhile
-            long _ =
-                    call.commit(
-                            new RegistryChange.Put(
-                                    key, Bytes.EMPTY, /* owner= */ null, RegistryChange.ANY));
+            long _ = call.commit(SettingVersions.renewal(name, RegistryChange.ANY));
             return replace(call, name, before, after);
         }
-        MetadataEntry change = versioned(new SetClusterSetting(name, after), seen);
+        MetadataEntry change = SettingVersions.versioned(new SetClusterSetting(name, after), seen);
         if (MetadataCodec.versionOf(change) > view.version()) {
             long _ = call.commit(new SetClusterSetting(name, after));
             return true;
@@ -178,17 +158,13 @@ public final class SharedSettings {
             long _ = call.commit(change);
             return true;
         } catch (RejectedException refused) {
-            if (refused.outcome().retry() != Retry.NEVER && versionOf(key, call.view()) != seen) {
+            if (refused.outcome().retry() != Retry.NEVER
+                    && SettingVersions.of(name, call.view()) != seen) {
                 // the other change may have written the same value
                 return replace(call, name, before, after);
             }
             throw refused;
         }
-    }
-
-    private static long versionOf(RegistryKey key, MetadataView view) {
-        RegistryValue value = view.registry().value(key);
-        return value == null ? RegistryChange.ABSENT : value.changedIndex();
     }
 
     /// Calls the listener with the values of one setting before and after each change; see

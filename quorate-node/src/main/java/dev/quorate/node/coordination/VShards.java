@@ -6,6 +6,7 @@ import dev.quorate.metadata.DecisionLog;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
+import dev.quorate.metadata.SettingVersions;
 import dev.quorate.metadata.Upgrade;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.metadata.VShardMoves;
@@ -212,7 +213,19 @@ public final class VShards {
     ///
     /// @throws IllegalArgumentException if there are too few nodes, or it would be lowered below 3
     public void setReplicationFactor(int factor) {
-        metadata.commit(ReplicationFactor.change(metadata.current(), factor));
+        MetadataClient call = metadata.forOneCall();
+        String setting = ClusterSettings.REPLICATION_FACTOR;
+        while (true) {
+            MetadataView view = call.current();
+            try {
+                call.commit(ReplicationFactor.change(view, factor));
+                return;
+            } catch (RejectedException refused) {
+                if (SettingVersions.of(setting, call.view()) == SettingVersions.of(setting, view)) {
+                    throw refused;
+                }
+            }
+        }
     }
 
     /// Starts to merge a group into another one: all its vShards move there, and then it is

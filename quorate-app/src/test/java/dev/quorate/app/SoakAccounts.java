@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// The only writer of some accounts, which therefore predicts every reply. The accounts share their
 /// slots with other clients.
@@ -38,6 +39,10 @@ final class SoakAccounts {
     private final Random random;
     private long steps;
 
+    /// Repeats the last write that had an idempotency key, which must have no further effect.
+    /// Faults alone rarely lose the reply to an applied write.
+    private Runnable repetition = () -> {};
+
     SoakAccounts(String name, SoakCalls calls, long seed) {
         this.name = name;
         this.calls = calls;
@@ -48,13 +53,14 @@ final class SoakAccounts {
     }
 
     void step(QuorateClient client) {
+        repetition.run();
+        repetition = () -> {};
         List<String> keys = new ArrayList<>(histories.keySet());
         Collections.shuffle(keys, random);
         String key = keys.getFirst();
         String id = name + steps++;
         if (random.nextBoolean()) {
-            Earned earned =
-                    calls.call(() -> client.entity("account", key).once(id).ask(new Earn()));
+            Earned earned = repeated(() -> client.entity("account", key).once(id).ask(new Earn()));
             assertThat(earned.account()).as(key).isEqualTo(add(key, earned.points()));
         } else {
             transfer(
@@ -68,15 +74,20 @@ final class SoakAccounts {
         verify(client, keys.getLast());
     }
 
+    private <T> T repeated(Supplier<T> write) {
+        T first = calls.call(write);
+        repetition = () -> assertThat(calls.call(write)).as("a repeated write").isEqualTo(first);
+        return first;
+    }
+
     private void transfer(QuorateClient client, String id, Transfer transfer) {
         // without an idempotency key, a transfer within one slot takes no locks
         boolean hasKey = random.nextBoolean();
         try {
             Account left =
-                    calls.call(() ->
-                            hasKey
-                                    ? client.once(id).call(transfer)
-                                    : transferWithoutKey(client, transfer));
+                    hasKey
+                            ? repeated(() -> client.once(id).call(transfer))
+                            : calls.call(() -> transferWithoutKey(client, transfer));
             assertThat(left).as("%s", transfer).isEqualTo(add(transfer.from(), -transfer.amount()));
             add(transfer.to(), transfer.amount());
         } catch (Refusal _) {

@@ -9,6 +9,8 @@ import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.AdminRequests.NodeRemoval;
 import dev.quorate.admin.http.AdminRequests.TokenValidity;
+import dev.quorate.admin.http.AdminRequests.UserDetails;
+import dev.quorate.admin.http.AdminRole;
 import dev.quorate.admin.http.AdminToken;
 import dev.quorate.admin.http.NodeReport;
 import dev.quorate.admin.http.NodesDocument;
@@ -17,6 +19,8 @@ import dev.quorate.app.cluster.FreePorts;
 import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.app.cluster.NodeProcess;
 import dev.quorate.app.cluster.ReadyFile;
+import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.config.SettingKey;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartDecision;
 import dev.quorate.node.directory.StartRefused;
@@ -33,10 +37,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisCluster;
 
 /// Nodes join, leave and are replaced while clients write, with the commands that operators use.
@@ -165,6 +172,70 @@ class GrowthIT {
         }
     }
 
+    @Test
+    void anObserverCannotGrantAccess() throws Exception {
+        Random random = new Random(0);
+        String backup = directory.resolve("backup").toString();
+        Path password = Files.writeString(directory.resolve("password"), "of-the-observer");
+        try (Fleet fleet = new Fleet(directory, 1, 1, 1, Map.of("engine.kind", "memory"));
+                AdminClient client = new AdminClient()) {
+            fleet.startAll();
+            AdminEndpoint voter = endpoint(fleet.ready().nodes().getFirst());
+            Path home =
+                    join(
+                            client,
+                            voter,
+                            random,
+                            0,
+                            "--set",
+                            "cluster.role=observer",
+                            "--set",
+                            "redis.password-file=" + password);
+            run(home, random, 0);
+            awaitState(client, voter, 2, "active");
+            fleet.run(1, "user", "add", "ann", "--role", "viewer").expect(0);
+            fleet.run(1, "backup", backup).expect(0);
+            QuorateConfig config = QuorateConfig.load(home, Map.of(), Map.of());
+            AdminEndpoint observer =
+                    new AdminEndpoint("http://" + config.doors().admin(), AdminToken.read(home));
+            UserDetails eve = new UserDetails("eve", AdminRole.ADMIN, null);
+
+            for (String node : List.of("node=2", "node=1")) {
+                assertThat(
+                                List.<ThrowingCallable>of(
+                                        () ->
+                                                client.call(
+                                                        observer,
+                                                        AdminApi.USER_ADD.query(node),
+                                                        eve),
+                                        () ->
+                                                client.call(
+                                                        observer,
+                                                        AdminApi.USER_REMOVE.at("ann").query(node)),
+                                        () ->
+                                                client.call(
+                                                        observer,
+                                                        AdminApi.TOKEN_CREATE.query(node),
+                                                        new TokenValidity(60L))))
+                        .allSatisfy(call ->
+                                assertThatThrownBy(call).hasMessageContaining("n2 is an observer"));
+            }
+            assertThat(Fleet.run(home, "restore", backup).errors())
+                    .contains("an observer cannot add");
+            try (Jedis jedis = new Jedis(HostAndPort.from(config.text(SettingKey.REDIS_LISTEN)))) {
+                jedis.auth("of-the-observer");
+                assertThatThrownBy(() -> jedis.aclSetUser("eve", "on", "nopass", "+@all"))
+                        .hasMessageContaining("n2 is an observer");
+            }
+
+            assertThat(client.call(observer, AdminApi.USERS.query("node=1")).users()).hasSize(1);
+            Fleet.run(home, "cert", "rotate-key", "2").expect(0);
+            try (Jedis jedis = new Jedis(HostAndPort.from(fleet.redis(1)))) {
+                assertThat(jedis.set("without", "the observer's password")).isEqualTo("OK");
+            }
+        }
+    }
+
     /// Waits until no node has two replicas, or leads two groups, more than another one.
     private static void awaitBalance(ReadyFile.Node asked, int nodes) {
         await("%d nodes have equal shares".formatted(nodes))
@@ -190,7 +261,8 @@ class GrowthIT {
     }
 
     /// Creates the next node with `quorate join`, which is killed several times first.
-    private Path join(AdminClient client, AdminEndpoint endpoint, Random random, int kills)
+    private Path join(
+            AdminClient client, AdminEndpoint endpoint, Random random, int kills, String... options)
             throws Exception {
         Path home = directory.resolve("joined-" + joined.size());
         Path token = directory.resolve("token-" + joined.size());
@@ -202,22 +274,24 @@ class GrowthIT {
                                 new TokenValidity(Duration.ofMinutes(10).toSeconds()))
                         .token());
         List<String> command =
-                JavaCommand.of(
-                        "join",
-                        "--dir",
-                        home.toString(),
-                        "--token-file",
-                        token.toString(),
-                        "--links",
-                        "127.0.0.1:" + ports.any(),
-                        "--redis",
-                        "127.0.0.1:" + ports.any(),
-                        "--admin",
-                        "127.0.0.1:" + ports.any(),
-                        "--engine",
-                        "memory",
-                        "--set",
-                        "links.udp-payload=8900");
+                new ArrayList<>(
+                        JavaCommand.of(
+                                "join",
+                                "--dir",
+                                home.toString(),
+                                "--token-file",
+                                token.toString(),
+                                "--links",
+                                "127.0.0.1:" + ports.any(),
+                                "--redis",
+                                "127.0.0.1:" + ports.any(),
+                                "--admin",
+                                "127.0.0.1:" + ports.any(),
+                                "--engine",
+                                "memory",
+                                "--set",
+                                "links.udp-payload=8900"));
+        command.addAll(List.of(options));
         for (int kill = 0; kill < kills; kill++) {
             Process process = launch(command);
             if (process.waitFor(random.nextInt(2_500), TimeUnit.MILLISECONDS)) {

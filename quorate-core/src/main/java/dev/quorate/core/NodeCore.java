@@ -507,8 +507,7 @@ public final class NodeCore {
     }
 
     private void accept(@Nullable NodeId origin, long id, Content content) {
-        requests.acceptInBatch(
-                origin, id, content, request -> check.refusal(request, view().version()));
+        requests.acceptInBatch(origin, id, content, request -> check.refusal(request, view()));
     }
 
     // ---- results of the lanes -------------------------------------------------------------------

@@ -8,6 +8,8 @@ import dev.quorate.check.CheckEntry;
 import dev.quorate.core.Request.Kind;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataFormatException;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.ObserverRights;
 import dev.quorate.read.GroupQuery;
 import dev.quorate.session.GroupEntry;
 import dev.quorate.session.LoadParts;
@@ -16,6 +18,7 @@ import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
 import java.util.function.IntSupplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +33,27 @@ final class RequestCheck {
         versionOf = known;
     }
 
+    /// The refusal of a request; null if it is valid, and its sender may make it.
+    @Nullable Rejected refusal(Request request, MetadataView view) {
+        Rejected refusal = refusal(request, view.version());
+        NodeId sender = request.origin();
+        if (refusal != null
+                || sender == null
+                || !request.group().equals(GroupId.METADATA)
+                || request.kind() != Kind.WRITE) {
+            return refusal;
+        }
+        Rejected denial = ObserverRights.refusal(view, sender);
+        return denial != null
+                        && ObserverRights.givesAccess(
+                                view, sender, MetadataCodec.decode(request.payload()))
+                ? denial
+                : null;
+    }
+
     /// The refusal of a request; null if it is valid.
     ///
     /// @param clusterVersion the cluster version, as far as this node has applied it
-
     @Nullable Rejected refusal(Request request, int clusterVersion) {
         String problem = problem(request);
         if (problem != null) {

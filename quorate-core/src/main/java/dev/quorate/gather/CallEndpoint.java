@@ -50,7 +50,7 @@ public final class CallEndpoint {
         record Send(NodeId to, CallFrame frame) implements Effect {}
 
         /// A request has arrived. It gets at most one answer, and exactly one [Ended].
-        record Requested(long execution, Bytes request) implements Effect {}
+        record Requested(long execution, NodeId caller, Bytes request) implements Effect {}
 
         /// The caller of a request has ended it or is gone.
         record Ended(long execution) implements Effect {}
@@ -279,7 +279,7 @@ public final class CallEndpoint {
             downloads.remove(call.download);
             call.download = null;
             call.isRequested = true;
-            effects.add(new Effect.Requested(call.execution, request));
+            effects.add(new Effect.Requested(call.execution, call.caller.node(), request));
         }
     }
 

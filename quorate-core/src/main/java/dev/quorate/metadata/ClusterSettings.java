@@ -69,6 +69,13 @@ public final class ClusterSettings {
         return Stream.of("cluster.", "admin.", "redis.", "tables.").noneMatch(key::startsWith);
     }
 
+    /// Whether a setting defines a user or a password.
+    static boolean isCredential(String key) {
+        return key.startsWith(ADMIN_USER)
+                || key.startsWith(REDIS_USER)
+                || key.equals(REDIS_PASSWORD);
+    }
+
     /// The reason why the setting cannot be written; null if it can.
     public static MetadataOutcome.@Nullable Rejected refusal(
             SortedMap<String, String> settings, String key, String value) {

@@ -1,5 +1,7 @@
 package dev.quorate.query;
 
+import dev.quorate.types.NodeId;
+
 /// Answers a request to one node, without reading a group: a forwarded plan, for example.
 ///
 /// @param <Q> requests
@@ -7,4 +9,11 @@ package dev.quorate.query;
 public non-sealed interface NodeOperation<Q, P> extends QueryFunction<Q, P> {
     /// Runs on a query thread. After lost messages it may run again.
     P run(Q request, Budget budget);
+
+    /// The same for an operation that depends on the calling node, which the link identifies.
+    ///
+    /// @hidden
+    default P runFor(NodeId caller, Q request, Budget budget) {
+        return run(request, budget);
+    }
 }

@@ -56,7 +56,7 @@ class CallEndpointTest {
                 new CallEndpoint.Input.Received(
                         CALLER, new CallFrame.Head(7, CallFrame.REQUEST, 0, Bytes.EMPTY));
         assertThat(receiver.step(0, request))
-                .containsExactly(new CallEndpoint.Effect.Requested(201, Bytes.EMPTY));
+                .containsExactly(new CallEndpoint.Effect.Requested(201, CALLER, Bytes.EMPTY));
         assertThat(receiver.step(SECOND, request)).isEmpty();
 
         assertThat(receiver.step(10 * SECOND, new CallEndpoint.Input.Tick())).isEmpty();

@@ -1,6 +1,7 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.backup.BackupManifest;
+import dev.quorate.metadata.ObserverRights;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.archive.BackupCatalog;
@@ -104,9 +105,11 @@ final class BackupLoader {
         counters.requireWanted();
         counters.keys(content.keys());
         BackupManifest manifest = source.manifest(content);
+        SavedUsers saved = source.users(content);
+        requireRightTo(saved);
         ClusterImport target =
                 ClusterImport.begin(StateRestore.of(node), groups, content.id(), manifest);
-        String users = restoreUsers(source.users(content), target.number());
+        String users = restoreUsers(saved, target.number());
         for (List<VShardId> round : manifest.rounds()) {
             VShardWorkers.forAll(
                     round,
@@ -145,6 +148,7 @@ final class BackupLoader {
         counters.keys(content.keys());
         StateRestore restore = StateRestore.of(node);
         SavedUsers saved = ArchivedMoments.usersAt(source, content, untilMicros);
+        requireRightTo(saved);
         // names the moment, so that an interrupted restore can be repeated
         String name = content.id() + "@" + moment.truncatedTo(ChronoUnit.MICROS);
         ClusterImport target =
@@ -183,6 +187,17 @@ final class BackupLoader {
         target.end();
         return "The state of %s is restored, from backup %s and the changes after it.%s"
                 .formatted(moment, content.id(), users + target.remarks());
+    }
+
+    /// Otherwise an observer would begin the restore, and leave it incomplete.
+    private void requireRightTo(@Nullable SavedUsers users) {
+        if (users != null
+                && !users.settings().isEmpty()
+                && ObserverRights.isObserver(node.metadata().view(), node.view().self())) {
+            throw new BackupFailed(
+                    "the backup has users, which an observer cannot add: restore it through another"
+                            + " node");
+        }
     }
 
     /// Must run before the first vShard is activated: its keys can be read from then on.

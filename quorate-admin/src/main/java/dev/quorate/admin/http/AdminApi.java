@@ -458,12 +458,13 @@ public final class AdminApi {
                     "Ends the incomplete restore of the cluster");
     public static final AdminRoute<RestoreSource, Done> RESTORE =
             post(
-                    "/v1/backups/restore",
-                    ADMIN,
-                    RestoreSource.class,
-                    Done.class,
-                    "Begins to load a backup, or the state of a moment, into a cluster without"
-                            + " keys");
+                            "/v1/backups/restore",
+                            ADMIN,
+                            RestoreSource.class,
+                            Done.class,
+                            "Begins to load a backup, or the state of a moment, into a cluster"
+                                    + " without keys")
+                    .with(Trait.GIVES_ACCESS);
 
     public static final AdminRoute<NoFields, UsersService.UsersDocument> USERS =
             get(
@@ -479,9 +480,10 @@ public final class AdminApi {
                             UserDetails.class,
                             UsersService.NewUser.class,
                             "Adds a user; the reply has the token, which cannot be shown again")
-                    .with(Trait.TRAILING_SLASH);
+                    .with(Trait.TRAILING_SLASH, Trait.GIVES_ACCESS);
     public static final AdminRoute<NoFields, Done> USER_REMOVE =
-            post("/v1/users/{name}/remove", ADMIN, Done.class, "Removes a user");
+            post("/v1/users/{name}/remove", ADMIN, Done.class, "Removes a user")
+                    .with(Trait.GIVES_ACCESS);
 
     public static final AdminRoute<NoFields, SecurityDocument> SECURITY =
             get(
@@ -506,11 +508,12 @@ public final class AdminApi {
                     "Replaces the node's key");
     public static final AdminRoute<CaSource, Done> CA_STAGE =
             post(
-                    "/v1/security/ca/stage",
-                    ADMIN,
-                    CaSource.class,
-                    Done.class,
-                    "Begins to replace the CA");
+                            "/v1/security/ca/stage",
+                            ADMIN,
+                            CaSource.class,
+                            Done.class,
+                            "Begins to replace the CA")
+                    .with(Trait.GIVES_ACCESS);
     public static final AdminRoute<NoFields, Done> CA_FINALIZE =
             post(
                     "/v1/security/ca/finalize",
@@ -534,11 +537,12 @@ public final class AdminApi {
                     "Revokes the key of a node permanently");
     public static final AdminRoute<TokenValidity, NewToken> TOKEN_CREATE =
             post(
-                    "/v1/security/tokens",
-                    ADMIN,
-                    TokenValidity.class,
-                    NewToken.class,
-                    "Creates a join token, which admits one node");
+                            "/v1/security/tokens",
+                            ADMIN,
+                            TokenValidity.class,
+                            NewToken.class,
+                            "Creates a join token, which admits one node")
+                    .with(Trait.GIVES_ACCESS);
     public static final AdminRoute<TokenRevocation, Done> TOKEN_REVOKE =
             post(
                     "/v1/security/tokens/revoke",

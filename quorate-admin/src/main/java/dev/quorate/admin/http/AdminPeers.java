@@ -2,6 +2,8 @@ package dev.quorate.admin.http;
 
 import dev.quorate.admin.http.InMemoryHttp.HttpAnswer;
 import dev.quorate.admin.http.InMemoryHttp.HttpCall;
+import dev.quorate.api.Outcome;
+import dev.quorate.metadata.ObserverRights;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
@@ -180,6 +182,14 @@ public final class AdminPeers implements AutoCloseable {
                     (out, answer) ->
                             out.i32(answer.status()).text(answer.contentType()).text(answer.body()),
                     in -> new HttpAnswer(in.i32(), in.text(), in.text()));
+        }
+
+        @Override
+        public HttpAnswer runFor(NodeId caller, Forwarded request, Budget budget) {
+            Outcome.Rejected refusal = ObserverRights.refusal(node.metadata().view(), caller);
+            return refusal != null && request.call().givesAccess()
+                    ? HttpAnswer.problem(HttpResponseStatus.CONFLICT, refusal.sentence())
+                    : run(request, budget);
         }
 
         @Override

@@ -37,7 +37,9 @@ public record AdminRoute<Q, R>(
         /// Refuses an empty body, which otherwise means `{}`.
         NEEDS_BODY,
         /// Does not parse the body.
-        IGNORES_BODY
+        IGNORES_BODY,
+        /// May change users or admit nodes, so no node executes it for an observer.
+        GIVES_ACCESS
     }
 
     /// A parameter, in the terms of OpenAPI.

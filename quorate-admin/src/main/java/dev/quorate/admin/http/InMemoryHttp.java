@@ -18,6 +18,17 @@ final class InMemoryHttp {
         static HttpCall get(String target) {
             return new HttpCall("GET", target, false, "");
         }
+
+        /// Whether its route has [AdminRoute.Trait#GIVES_ACCESS].
+        boolean givesAccess() {
+            try {
+                String path = ServerRequest.of(method, target, new DefaultHttpHeaders(), "").path();
+                AdminRoute<?, ?> route = AdminApi.find(method, path);
+                return route != null && route.has(AdminRoute.Trait.GIVES_ACCESS);
+            } catch (IllegalArgumentException _) {
+                return false; // no route gets a malformed URL
+            }
+        }
     }
 
     /// The reply to an [HttpCall].

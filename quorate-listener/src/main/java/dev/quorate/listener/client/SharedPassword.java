@@ -2,6 +2,7 @@ package dev.quorate.listener.client;
 
 import dev.quorate.listener.request.AccessRules;
 import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.metadata.ObserverRights;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
@@ -20,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /// setting find it. Otherwise one forgotten setting would open the whole cluster. Thread-safe.
 ///
 /// The value lists the nodes with such a file, as in `n1,n3 HASH`. It is removed only when the last
-/// of them starts without one, so that no node is open meanwhile.
+/// of them starts without one, so that no node is open meanwhile. The file of an observer applies
+/// only to that node.
 public final class SharedPassword {
     private static final Logger LOG = LoggerFactory.getLogger(SharedPassword.class);
     private static final String SETTING = ClusterSettings.REDIS_PASSWORD;
@@ -106,6 +108,9 @@ public final class SharedPassword {
     }
 
     private boolean update() {
+        if (ObserverRights.isObserver(node.metadata().view(), node.view().self())) {
+            return true;
+        }
         writing.lock();
         try {
             String value = settings.get(SETTING);

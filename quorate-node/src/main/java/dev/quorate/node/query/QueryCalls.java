@@ -68,8 +68,8 @@ final class QueryCalls {
         switch (effect) {
             case CallEndpoint.Effect.Send(NodeId to, CallFrame frame) ->
                     host.ports.peers().send(to, new PeerMessage.QueryFrame(frame.encode()));
-            case CallEndpoint.Effect.Requested(long execution, Bytes request) ->
-                    host.onLane(() -> worker.requested(execution, request));
+            case CallEndpoint.Effect.Requested(long execution, NodeId caller, Bytes request) ->
+                    host.onLane(() -> worker.requested(execution, caller, request));
             case CallEndpoint.Effect.Ended(long execution) ->
                     host.onLane(() -> worker.ended(execution));
             case CallEndpoint.Effect.Replied(long call, long execution, Bytes reply) ->

@@ -12,6 +12,7 @@ import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Round;
 import dev.quorate.query.ScanOperation;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.NodeId;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,12 +32,12 @@ final class QueryWorker {
         this.host = host;
     }
 
-    void requested(long execution, Bytes encoded) {
+    void requested(long execution, NodeId caller, Bytes encoded) {
         QueryTask task;
         try {
             QueryRequest request = QueryRequest.decode(encoded);
             admit(request);
-            task = create(execution, request);
+            task = create(execution, caller, request);
         } catch (QueryFailure | IllegalArgumentException refused) {
             host.calls.step(
                     new CallEndpoint.Input.Answer(
@@ -67,7 +68,7 @@ final class QueryWorker {
         }
     }
 
-    private QueryTask create(long execution, QueryRequest request) {
+    private QueryTask create(long execution, NodeId caller, QueryRequest request) {
         return switch (request.work()) {
             case QueryRequest.Read read -> {
                 QueryRequest.Named named = read.operation();
@@ -87,7 +88,7 @@ final class QueryWorker {
                         execution,
                         request,
                         null,
-                        budget -> run(operation, named.request(), budget));
+                        budget -> run(operation, caller, named.request(), budget));
             }
             case QueryRequest.OnViews(long id, QueryRequest.Named named) -> {
                 ViewsTask views = held(id, ViewsTask.class);
@@ -132,12 +133,9 @@ final class QueryWorker {
     }
 
     private static <Q, P> QueryReply run(
-            NodeOperation<Q, P> operation, Bytes request, Budget budget) {
-        return new QueryReply.Result(
-                operation
-                        .results()
-                        .encode(operation.run(operation.requests().decode(request), budget)),
-                0);
+            NodeOperation<Q, P> operation, NodeId caller, Bytes request, Budget budget) {
+        P result = operation.runFor(caller, operation.requests().decode(request), budget);
+        return new QueryReply.Result(operation.results().encode(result), 0);
     }
 
     private <T extends QueryTask> T held(long execution, Class<T> type) {

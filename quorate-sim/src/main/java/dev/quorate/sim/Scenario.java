@@ -356,6 +356,37 @@ public enum Scenario {
             SimConfig reduced = draw.shape(config, Faults.NONE, 1).config();
             return new FaultPairsRun(simulation(draw, reduced), reduced, draw.random).play();
         }
+    },
+
+    /// An observer tries to add users and nodes, while the voters restart (rule F6).
+    OBSERVER {
+        @Override
+        Simulation play(Draw draw) {
+            SimConfig config = draw.shape(SimConfig.ordinary(3, 1), Faults.NONE, 1).config();
+            int build = draw.build(ClusterVersion.V5);
+            return new ObserverRun(simulation(draw, config, build), config, draw.random)
+                    .play(build);
+        }
+    },
+
+    /// Several operators set the replication factor at once, with crashes and partitions.
+    REPLICATION_FACTOR {
+        @Override
+        Simulation play(Draw draw) {
+            Prng random = draw.random;
+            SimConfig config =
+                    SimConfig.ordinary(random.pick(List.of(3, 3, 5)), 1 + random.nextInt(3))
+                            .withReplicas(1 + random.nextInt(2));
+            Faults faults =
+                    random.pick(
+                            List.of(
+                                    Faults.NONE,
+                                    Faults.crashes(random),
+                                    Faults.partitions(random)));
+            Shape shape = draw.shape(config, faults.withLossesMax(0), 4);
+            Simulation simulation = simulation(draw, shape.config(), draw.build(ClusterVersion.V4));
+            return new ReplicationFactorRun(simulation, shape, random).play();
+        }
     };
 
     /// Source of a run's random choices, and its trace.

@@ -114,7 +114,8 @@ public final class Simulation {
         return world;
     }
 
-    private SimNode add() {
+    /// Creates the next node, without starting it.
+    SimNode add() {
         NodeId id = new NodeId(nodes.size() + 1L);
         SimNode node = new SimNode(world, id, network, invariants, requests, ticket);
         nodes.add(node);

@@ -157,8 +157,13 @@ class GrowthIT {
                 run(join(client, endpoint(founder), random, 0), random, 0);
                 awaitState(client, endpoint(founder), id, "active");
             }
-            assertThat(fleet.run(1, "health").expect(3))
-                    .contains("replication factor is only 1", "quorate groups replicas 3");
+            // the list of problems may be three seconds old
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(fleet.run(1, "health").expect(3))
+                                    .contains(
+                                            "replication factor is only 1",
+                                            "quorate groups replicas 3"));
 
             fleet.run(1, "groups", "replicas", "3").expect(0);
 

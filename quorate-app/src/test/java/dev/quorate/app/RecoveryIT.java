@@ -55,7 +55,11 @@ class RecoveryIT {
             loseTwoNodes(fleet);
             recover(fleet.home(3));
             fleet.start(3);
-            assertThat(fleet.run(3, "token", "list").expect(0)).contains("aborted");
+            await("the node has applied the withdrawal of the token")
+                    .atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(fleet.run(3, "token", "list").expect(0))
+                                    .contains("aborted"));
             awaitProblems(
                     fleet, "replicas-missing, critical", "In g1, g2, only 1 of 3 replicas run");
             try (AdminClient client = new AdminClient()) {

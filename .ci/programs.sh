@@ -2,6 +2,7 @@
 
 sudo=$([ "$(id -u)" = 0 ] || command -v sudo || true)
 missing=()
+command -v script >/dev/null || missing+=(bsdutils)
 command -v redis-cli >/dev/null && command -v redis-benchmark >/dev/null || missing+=(redis-tools)
 command -v redis-server >/dev/null || missing+=(redis-server)
 /usr/bin/python3 -c "import redis" 2>/dev/null || missing+=(python3-redis)

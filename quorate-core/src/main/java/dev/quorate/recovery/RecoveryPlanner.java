@@ -50,18 +50,28 @@ final class RecoveryPlanner {
                                 appliedIndex(survivors, node, stored.replica().group())));
             }
         }
-        SurvivingReplica zero =
-                GroupFinding.of(GroupId.METADATA, replicasOf(GroupId.METADATA)).best();
+        metadata = metadataOf(survivors);
+        view = metadata.view();
+    }
+
+    /// The state at the end of the best surviving log of group 0.
+    static MetadataState metadataOf(Survivors survivors) {
+        List<SurvivingReplica> all = new ArrayList<>();
+        for (NodeId node : survivors.nodes()) {
+            long applied = appliedIndex(survivors, node, GroupId.METADATA);
+            survivors.stored(node).stream()
+                    .filter(stored -> stored.replica().group().equals(GroupId.METADATA))
+                    .forEach(stored -> all.add(new SurvivingReplica(node, stored, applied)));
+        }
+        SurvivingReplica zero = GroupFinding.of(GroupId.METADATA, all).best();
         if (zero == null) {
             throw new RecoveryRefused(
                     "none of these directories has a usable replica of the metadata (group 0); add"
                             + " the directory of another surviving node, or restore a backup");
         }
-        metadata =
-                MetadataReplay.of(
-                        survivors.savedMetadata(zero.node()),
-                        from -> survivors.read(zero.node(), GroupId.METADATA, from));
-        view = metadata.view();
+        return MetadataReplay.of(
+                survivors.savedMetadata(zero.node()),
+                from -> survivors.read(zero.node(), GroupId.METADATA, from));
     }
 
     private static long appliedIndex(Survivors survivors, NodeId node, GroupId group) {

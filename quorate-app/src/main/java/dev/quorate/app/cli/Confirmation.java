@@ -3,7 +3,8 @@ package dev.quorate.app.cli;
 import dev.quorate.app.cluster.CommandFailure;
 import java.io.Console;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /// Asks before a command does something that cannot be undone: on a terminal only, so that scripts
@@ -17,17 +18,22 @@ final class Confirmation {
     /// Returns if the operator agrees, or cannot be asked.
     ///
     /// @throws CommandFailure otherwise
-    @SuppressWarnings("SystemConsoleNull") // from JDK 25 on it is null again without a terminal
     void require(String question) {
-        Console console = System.console();
-        if (!isGiven && console != null && console.isTerminal()) {
-            requireYes(console.readLine("%s [y/N] ", question));
-        }
+        ask(question + " [y/N]").ifPresent(Confirmation::requireYes);
     }
 
-    /// @param answer null at the end of the input
-    static void requireYes(@Nullable String answer) {
-        if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).matches("y|yes")) {
+    /// The operator's answer, which is blank at the end of the input; none if the operator cannot
+    /// be asked.
+    @SuppressWarnings("SystemConsoleNull") // from JDK 25 on it is null again without a terminal
+    Optional<String> ask(String question) {
+        Console console = System.console();
+        return !isGiven && console != null && console.isTerminal()
+                ? Optional.of(Objects.requireNonNullElse(console.readLine("%s ", question), ""))
+                : Optional.empty();
+    }
+
+    private static void requireYes(String answer) {
+        if (!answer.strip().toLowerCase(Locale.ROOT).matches("y|yes")) {
             throw new CommandFailure("Nothing was changed.");
         }
     }

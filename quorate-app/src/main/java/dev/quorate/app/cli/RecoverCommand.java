@@ -68,6 +68,7 @@ public final class RecoverCommand implements Callable<Integer> {
             description = "table (default) or json.")
     private JournalCommand.Format format = JournalCommand.Format.TABLE;
 
+    @Mixin private UserRevocation revocation = new UserRevocation();
     @Mixin private Confirmation confirmation = new Confirmation();
     @Mixin private MachinesOptions machines = new MachinesOptions();
 
@@ -116,31 +117,40 @@ public final class RecoverCommand implements Callable<Integer> {
 
     private void run(ClusterRecovery recovery) throws IOException {
         RecoveryDocument document = RecoveryDocument.of(recovery);
+        if (revocation.isGiven() && !document.needed() && !recovery.isBegun()) {
+            throw new CommandFailure(
+                    "Nothing is to be recovered, so this run revokes no user. If an earlier"
+                        + " recovery kept too many and no node has started since, replace each"
+                        + " directory by its copy before-recovery-*, and recover again. Otherwise"
+                        + " use `quorate user remove` and `ACL DELUSER`.");
+        }
         PrintWriter out = spec.commandLine().getOut();
         boolean isJson = format == JournalCommand.Format.JSON;
         out.print(isJson ? ReportJson.write(document) + "\n" : document.table());
-        if (document.mayLackMetadata()) {
-            print(
-                    isJson,
-                    "Warning: users, passwords and keys that were revoked recently may be valid"
-                        + " again. Before clients can reach the nodes, repeat those changes: see"
-                        + " `ACL LIST`, `quorate user list` and `quorate cert show`. The recovery"
-                        + " withdraws all open join tokens.");
+        if (document.mayLackMetadata() && !recovery.isBegun() && !revocation.isGiven()) {
+            print(isJson, UserRevocation.warning(recovery.users()));
         }
         if (apply) {
             if (!recovery.isBegun()) {
                 requireDecided(document);
             }
+            out.flush();
+            UserRevocation.Decided decided =
+                    revocation.decide(recovery, document.mayLackMetadata(), confirmation);
             confirmation.require(
                     "Recover? The lost nodes are refused for good, and writes may be lost"
                             + (document.mayLackMetadata() ? ", also revocations of users." : "."));
-            List<Path> copies = recovery.apply(System.currentTimeMillis());
+            // first, because an interrupted recovery keeps only the hash of a new password
+            decided.lines().forEach(line -> print(isJson, line));
+            List<Path> copies = decided.recovery().apply(System.currentTimeMillis());
             print(isJson, "Recovered: start the nodes, then join new ones.");
             copies.forEach(copy -> print(isJson, "The state before is in " + copy + "."));
             print(isJson, "Tasks of entities wait until `quorate outbox --resume`.");
         } else if (recovery.isBegun()) {
             print(isJson, "A recovery was interrupted: complete it with --apply.");
         } else if (document.needed()) {
+            out.flush();
+            revocation.preview(recovery).forEach(line -> print(isJson, line));
             print(
                     isJson,
                     "Nothing was changed. To recover, and to refuse the lost nodes for ever:");

@@ -5,6 +5,7 @@ import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.StoredReplica;
 import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.JoinTokenState;
 import dev.quorate.metadata.JoinTokenTransition;
@@ -20,6 +21,7 @@ import dev.quorate.recovery.GroupFinding;
 import dev.quorate.recovery.GroupStep;
 import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.RecoveryRefused;
+import dev.quorate.recovery.SurvivingUsers;
 import dev.quorate.recovery.Survivors;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
@@ -52,12 +54,20 @@ public final class Disaster implements Survivors {
 
     private static final Bytes TOKEN = Bytes.utf8("t".repeat(32));
 
+    /// The settings of users by name. Only the first keeps its access.
+    private static final List<Map.Entry<String, String>> USERS =
+            List.of(
+                    Map.entry("redis:kept", ClusterSettings.REDIS_USER + "kept"),
+                    Map.entry("redis:app", ClusterSettings.REDIS_USER + "app"),
+                    Map.entry("admin:amy", ClusterSettings.ADMIN_USER + "amy"),
+                    Map.entry(SurvivingUsers.DEFAULT, ClusterSettings.REDIS_USER + "default"));
+
     private final Map<NodeId, JournalReader> journals = new TreeMap<>();
     private final SimProgram program;
     private final SimCluster cluster;
     private final List<NodeId> all;
     private final List<NodeId> survivors;
-    private final boolean usesToken;
+    private final boolean usesCredentials;
 
     /// The part that depends on the program.
     public interface Judge {
@@ -91,17 +101,18 @@ public final class Disaster implements Survivors {
                         .stream()
                         .sorted()
                         .toList();
-        usesToken = cluster.isOneIn(8);
+        usesCredentials = cluster.isOneIn(8);
     }
 
     /// Makes survivors miss what follows, all of it or the entries of one group, while vShards
     /// move.
     public void fallBehind() {
         cluster.simulation().heal().run(Duration.ofMillis(300));
-        if (usesToken) {
+        if (usesCredentials) {
             cluster.propose(
                     program.random.pick(all),
                     new JoinTokenTransition.Register(TOKEN, Long.MAX_VALUE));
+            setUsers(USERS, "old");
             cluster.simulation().run(Duration.ofMillis(300));
         }
         GroupId missed = new GroupId(program.random.nextInt(cluster.config().groups() + 1));
@@ -121,9 +132,20 @@ public final class Disaster implements Survivors {
                 program.random.pick(all),
                 new RegistryChange.Put(
                         SEQUENCE, Bytes.utf8("1000"), /* owner= */ null, RegistryChange.ABSENT));
-        if (usesToken) {
+        if (usesCredentials) {
             cluster.propose(program.random.pick(all), new JoinTokenTransition.MarkAborted(TOKEN));
+            setUsers(USERS.subList(1, USERS.size()), "");
         }
+    }
+
+    private void setUsers(List<Map.Entry<String, String>> users, String value) {
+        cluster.propose(
+                program.random.pick(all),
+                new MetadataEntry.Batch(
+                        users.stream()
+                                .map(user ->
+                                        new MetadataEntry.SetClusterSetting(user.getValue(), value))
+                                .toList()));
     }
 
     private void moveTo(GroupId target) {
@@ -169,6 +191,8 @@ public final class Disaster implements Survivors {
         if (!decision.isNeeded()) {
             return false;
         }
+        SurvivingUsers users = SurvivingUsers.of(this);
+        decision = usesCredentials ? revoking(decision, users) : decision;
         cluster.event(
                 "recovery from "
                         + survivors
@@ -197,12 +221,33 @@ public final class Disaster implements Survivors {
         if (wasWithdrawn && hasToken(JoinTokenState.Lifecycle.ISSUED)) {
             throw cluster.unsafe("after the recovery a withdrawn join token is valid again");
         }
+        requireRevoked(users);
         requireMarked(decision, lineage);
         program.count("recoveries");
         if (decision.vshards().stream().anyMatch(found -> found.copiedFrom() != null)) {
             program.count("recoveries with copies");
         }
         return true;
+    }
+
+    private static RecoveryDecision revoking(RecoveryDecision decision, SurvivingUsers users) {
+        List<String> revoked =
+                USERS.stream()
+                        .skip(1)
+                        .map(Map.Entry::getKey)
+                        .filter(users.names()::contains)
+                        .toList();
+        return users.revoke(decision, revoked, "new");
+    }
+
+    private void requireRevoked(SurvivingUsers before) {
+        Map<String, String> settings = Objects.requireNonNull(cluster.view()).settings();
+        List<String> found =
+                USERS.stream().map(user -> settings.getOrDefault(user.getValue(), "")).toList();
+        String kept = before.stored(USERS.getFirst().getKey());
+        if (usesCredentials && !found.equals(List.of(kept, "", "", "new"))) {
+            throw cluster.unsafe("after a recovery that revokes users they are " + found);
+        }
     }
 
     /// Tasks wait (rule M13), and stored positions are invalid if a group may lack entries.

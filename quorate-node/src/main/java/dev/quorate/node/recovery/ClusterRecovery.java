@@ -13,6 +13,7 @@ import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.RecoveryPlan;
 import dev.quorate.recovery.RecoveryRefused;
 import dev.quorate.recovery.SurvivingReplica;
+import dev.quorate.recovery.SurvivingUsers;
 import dev.quorate.recovery.Survivors;
 import dev.quorate.service.OpaqueServices;
 import dev.quorate.session.GroupEntry;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -192,6 +194,23 @@ public final class ClusterRecovery {
     /// epoch; 0 if unknown.
     public long certainMicros(GroupFinding finding) {
         return finding.certainMicros(new Directories(nodes, machines));
+    }
+
+    /// The users that the surviving nodes have.
+    public SurvivingUsers users() {
+        return SurvivingUsers.of(new Directories(nodes, machines));
+    }
+
+    /// This recovery, which also removes some of the [#users].
+    ///
+    /// @param defaultRules the stored rules that the Redis user `default` gets if it is named
+    /// @throws RecoveryRefused if there is no such user, or an earlier recovery was interrupted
+    public ClusterRecovery revoking(Collection<String> names, String defaultRules) {
+        if (isBegun()) {
+            throw new RecoveryRefused("an interrupted recovery cannot be changed: complete it");
+        }
+        return new ClusterRecovery(
+                nodes, machines, users().revoke(decision, names, defaultRules), /* begun= */ null);
     }
 
     /// Recovers the cluster. Afterwards its nodes can be started.

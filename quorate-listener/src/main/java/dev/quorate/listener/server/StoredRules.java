@@ -1,0 +1,39 @@
+package dev.quorate.listener.server;
+
+import dev.quorate.listener.handler.ConnectionCommands;
+import dev.quorate.listener.request.AccessRules;
+import dev.quorate.listener.request.RefusedException;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The rules of Redis users as the cluster stores them, for commands that work on stopped nodes.
+///
+/// @hidden
+public final class StoredRules {
+    private static final List<Bytes> CHANGE_OF_A_USER =
+            Stream.of("acl", "setuser", "name").map(Bytes::utf8).toList();
+
+    private StoredRules() {}
+
+    /// The rights that the user `default` has at first, with a password.
+    ///
+    /// @param predatesClientCommands whether the cluster is older than the commands `Q.*`
+    public static String ofDefaultUser(String password, boolean predatesClientCommands) {
+        AccessRules all =
+                predatesClientCommands ? AccessRules.EVERYTHING : AccessRules.WITH_QUORATE;
+        return all.withPassword(Bytes.utf8(password)).stored();
+    }
+
+    /// Whether a user with these rules can log in and run `ACL SETUSER`.
+    public static boolean mayChangeUsers(String stored) {
+        try {
+            AccessRules rules = AccessRules.parse(stored);
+            rules.check(ConnectionCommands.ACL.spec(), CHANGE_OF_A_USER, ClusterVersion.LATEST);
+            return rules.isEnabled() && (rules.hasNoPassword() || !rules.passwords().isEmpty());
+        } catch (RefusedException _) {
+            return false;
+        }
+    }
+}

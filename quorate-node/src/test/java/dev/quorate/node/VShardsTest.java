@@ -16,11 +16,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -174,6 +176,27 @@ class VShardsTest {
         @Override
         public void remove(String key) {
             texts.remove(key);
+        }
+    }
+
+    @Test
+    void concurrentChangesOfTheReplicationFactorAllSucceed() throws Exception {
+        int callers = 8;
+        try (Quorate node = Quorate.startSingle(directory, group -> new Registers());
+                ExecutorService threads = Executors.newCachedThreadPool()) {
+            CyclicBarrier together = new CyclicBarrier(callers);
+            Callable<Object> change =
+                    () -> {
+                        together.await();
+                        node.vshards().setReplicationFactor(1);
+                        return 1;
+                    };
+            for (int round = 0; round < 5; round++) {
+                for (Future<Object> call :
+                        threads.invokeAll(Collections.nCopies(callers, change))) {
+                    assertThat(call.state()).isEqualTo(Future.State.SUCCESS);
+                }
+            }
         }
     }
 

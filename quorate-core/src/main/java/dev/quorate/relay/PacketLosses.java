@@ -13,18 +13,23 @@ public final class PacketLosses {
     /// have arrived.
     private static final int LOSSY_INTERVALS_MAX = 3;
 
+    /// Intervals without losses after which the earlier ones no longer count. One is not enough,
+    /// because retransmissions back off while the peer's packets keep arriving.
+    private static final int QUIET_INTERVALS_MAX = 20;
+
     private long sentBytes;
     private long lostBytes;
     private long received;
     private long unansweredBytes;
     private int lossyIntervals;
+    private int quietIntervals;
 
     /// Takes the counters of the connection at the end of an interval.
     public boolean isBlackHole(
             long packetBytes, long allSentBytes, long allLostBytes, long allReceived) {
         long sent = allSentBytes - sentBytes;
         long lost = allLostBytes - lostBytes;
-        // a packet counts as lost only when a later one is acknowledged
+        // without replies, losses are reported only at ever longer timeouts
         unansweredBytes = allReceived == received ? unansweredBytes + sent : 0;
         sentBytes = allSentBytes;
         lostBytes = allLostBytes;
@@ -33,7 +38,8 @@ public final class PacketLosses {
             lossyIntervals = 0; // lost probes are part of the search
         } else if (unansweredBytes >= packetBytes || (lost >= packetBytes && 2 * lost >= sent)) {
             lossyIntervals++;
-        } else if (lost == 0 || sent - lost > 2 * packetBytes) {
+            quietIntervals = 0;
+        } else if (sent - lost > 2 * packetBytes || ++quietIntervals >= QUIET_INTERVALS_MAX) {
             lossyIntervals = 0;
         }
         return lossyIntervals >= LOSSY_INTERVALS_MAX;

@@ -31,6 +31,22 @@ class PacketLossesTest {
     }
 
     @Test
+    void pausesBetweenRetransmissionsDoNotHideTheLosses() {
+        assertThat(interval(1450, 9_700, 8_400)).isFalse();
+        assertThat(interval(1450, 4_000, 2_800)).isFalse();
+        assertThat(interval(1450, 1_100, 0)).isFalse();
+        assertThat(interval(1450, 4_000, 2_800)).isTrue();
+    }
+
+    @Test
+    void rareLossesOfAQuietConnectionDoNotAddUp() {
+        for (int i = 0; i < 100; i++) {
+            assertThat(i % 25 == 0 ? interval(1450, 4_000, 2_800) : interval(1450, 100, 0))
+                    .isFalse();
+        }
+    }
+
+    @Test
     void ordinaryLossIsNoBlackHole() {
         for (int i = 0; i < 20; i++) {
             assertThat(interval(1450, 1_000_000, i % 2 == 0 ? 50_000 : 600_000)).isFalse();

@@ -2,6 +2,7 @@ package dev.quorate.sim.cluster;
 
 import dev.quorate.relay.PacketLosses;
 import dev.quorate.sim.Prng;
+import java.util.List;
 
 /// The packets of one connection. It finds the path's MTU when it opens, as the QUIC library does.
 /// If the path becomes narrower, the first full packet is retransmitted without end, and blocks all
@@ -14,15 +15,23 @@ final class SimPackets {
     private static final double FULL_CHANCE = 0.2;
     private static final double ORDINARY_LOSS = 0.02;
 
+    /// What a blocked connection still receives.
+    private enum Feedback {
+        /// Acknowledgements of small packets, which reveal the losses.
+        LOSSES,
+        /// Packets that acknowledge nothing. Retransmissions back off.
+        UNRELATED,
+        /// Nothing, because the congestion window is full.
+        NONE
+    }
+
     private final PacketLosses losses = new PacketLosses();
     private final Prng random;
     private final int packetBytes;
-
-    /// Whether acknowledgements of small packets reveal the losses. If not, the congestion window
-    /// is full, and the connection receives nothing.
-    private final boolean seesLosses;
+    private final Feedback feedback;
 
     private boolean isBlocked;
+    private int blockedIntervals;
     private long sentBytes;
     private long lostBytes;
     private long received;
@@ -30,7 +39,7 @@ final class SimPackets {
     SimPackets(int pathBytes, Prng random) {
         this.random = random;
         packetBytes = pathBytes;
-        seesLosses = random.chance(0.5);
+        feedback = random.pick(List.of(Feedback.values()));
     }
 
     int packetBytes() {
@@ -57,10 +66,13 @@ final class SimPackets {
     /// Ends an interval of the production detector, and returns its verdict.
     boolean isBlackHole() {
         if (isBlocked) {
-            long retransmitted = (1L + random.nextInt(4)) * packetBytes;
+            blockedIntervals++;
+            boolean waits =
+                    feedback == Feedback.UNRELATED && Integer.bitCount(blockedIntervals) > 1;
+            long retransmitted = waits ? 0 : (1L + random.nextInt(4)) * packetBytes;
             sentBytes += retransmitted + SMALL_BYTES;
-            lostBytes += seesLosses ? retransmitted : 0;
-            received += seesLosses ? 1 : 0;
+            lostBytes += feedback == Feedback.NONE ? 0 : retransmitted;
+            received += feedback == Feedback.NONE ? 0 : 1;
         }
         return losses.isBlackHole(packetBytes, sentBytes, lostBytes, received);
     }

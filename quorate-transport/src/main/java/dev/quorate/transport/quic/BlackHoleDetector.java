@@ -14,6 +14,8 @@ import org.slf4j.LoggerFactory;
 /// Closes a connection whose large packets have stopped arriving (RFC 8899, section 4.3). The QUIC
 /// library finds a path's MTU once per connection, and never lowers it; the next connection begins
 /// with small packets again.
+///
+/// Losses are measured in retransmitted bytes, because the library's `lostBytes` stays 0.
 final class BlackHoleDetector extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
@@ -47,7 +49,7 @@ final class BlackHoleDetector extends ChannelInboundHandlerAdapter {
                                     && losses.isBlackHole(
                                             path.pmtu(),
                                             path.sentBytes(),
-                                            path.lostBytes(),
+                                            path.streamRetransBytes(),
                                             path.recv())) {
                                 LOG.warn(
                                         "Packets of {} bytes to {} have stopped arriving; the"

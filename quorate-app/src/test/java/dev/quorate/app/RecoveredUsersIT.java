@@ -84,7 +84,8 @@ class RecoveredUsersIT {
         assertThat(refusal(fleet, "amy")).contains("no user amy; their users are admin:amy");
         fleet.run(3, "recover", "--revoke-users", "amy").expect(Main.FAILED);
         assertThat(fleet.run(3, "recover", "--revoke-users", "all").expect(0))
-                .contains("admin:bob will be removed", "a new password", "Nothing was changed");
+                .contains("admin:bob will be removed", "a new password", "Nothing was changed")
+                .contains("quorate cert show");
         assertThat(refusal(fleet, "")).contains("name the users to revoke");
         assertThat(refusal(fleet, "none,admin:amy")).contains("no user none");
         assertThat(refusal(fleet, "redis:a,b")).contains("no remaining Redis user may run ACL");

@@ -127,8 +127,8 @@ public final class RecoverCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         boolean isJson = format == JournalCommand.Format.JSON;
         out.print(isJson ? ReportJson.write(document) + "\n" : document.table());
-        if (document.mayLackMetadata() && !recovery.isBegun() && !revocation.isGiven()) {
-            print(isJson, UserRevocation.warning(recovery.users()));
+        if (document.mayLackMetadata()) {
+            warnOfLostRevocations(recovery, isJson);
         }
         if (apply) {
             if (!recovery.isBegun()) {
@@ -160,6 +160,16 @@ public final class RecoverCommand implements Callable<Integer> {
             print(isJson, "Every group can elect a leader: start the nodes.");
         }
         out.flush();
+    }
+
+    private void warnOfLostRevocations(ClusterRecovery recovery, boolean isJson) {
+        if (!recovery.isBegun() && !revocation.isGiven()) {
+            print(isJson, UserRevocation.warning(recovery.users()));
+        }
+        print(
+                isJson,
+                "Keys that were revoked recently may be valid again: check them afterwards with"
+                        + " `quorate cert show`. The recovery withdraws all open join tokens.");
     }
 
     private void requireDecided(RecoveryDocument document) {

@@ -36,13 +36,12 @@ final class UserRevocation {
 
     /// The warning for a recovery in which group 0 may lack entries.
     static String warning(SurvivingUsers users) {
-        return "Warning: users, passwords and keys that were revoked recently may be valid again."
+        return "Warning: users and passwords that were revoked recently may be valid again."
                 + " The surviving nodes have the users "
                 + String.join(", ", users.names())
                 + (users.hasCredentials() ? "." : " (without a password).")
                 + " Name with --revoke-users those that were removed or changed since these nodes"
-                + " lost contact with the others, or `all` if you cannot tell. The recovery"
-                + " withdraws all open join tokens; check the keys with `quorate cert show`.";
+                + " lost contact with the others, or `all` if you cannot tell.";
     }
 
     boolean isGiven() {

@@ -50,6 +50,10 @@ final class RelationOracle implements AutoCloseable {
 
     RelationOracle() throws SQLException {
         database = DriverManager.getConnection("jdbc:duckdb:");
+        try (var statement = database.createStatement()) {
+            // DuckDB 1.5.6 sometimes applies a join's filter before an ORDER BY with a LIMIT
+            statement.execute("SET disabled_optimizers = 'join_filter_pushdown'");
+        }
     }
 
     void load(TableClient client) {

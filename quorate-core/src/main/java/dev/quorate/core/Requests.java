@@ -419,7 +419,7 @@ final class Requests {
         unsent.take(peer).forEach(reply -> turn.emit(new NodeEffect.Send(peer, reply)));
         table.forEach(request -> {
             if (request.stage() == Stage.PARKED && peer.equals(leaderOf(request.group()))) {
-                reroutes.add(request);
+                retry(request);
             }
         });
     }
@@ -482,7 +482,8 @@ final class Requests {
         return group == null ? directory.leader(id) : group.leader();
     }
 
-    /// Routes a request again at the end of the step; it was certainly not applied.
+    /// Routes a request again at the end of the step; it was certainly not applied. Its wait for a
+    /// leader restarts, so that a [#sweep] before then does not refuse it.
     void retry(Request request) {
         request.parked(turn.now().nanos());
         reroutes.add(request);
@@ -500,7 +501,7 @@ final class Requests {
     void leaderKnown(GroupId group) {
         table.forEach(request -> {
             if (request.stage() == Stage.PARKED && request.group().equals(group)) {
-                reroutes.add(request);
+                retry(request);
             } else if (request.stage() == Stage.FORWARDED
                     && request.group().equals(group)
                     && request.followsLeader()

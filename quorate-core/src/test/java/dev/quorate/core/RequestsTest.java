@@ -54,6 +54,22 @@ class RequestsTest {
     }
 
     @Test
+    void aWriteIsNotRefusedInTheLateTurnInWhichItsMachineOpens() {
+        cluster.holdLanes();
+        cluster.runUntilLed();
+        cluster.runMillis(500);
+        NodeId leader = cluster.nodeWithRole(G1, RoleName.LEADER);
+        long write = cluster.submit(leader, G1, "waiting", Reach.FORWARD);
+        cluster.runMillis(10);
+
+        cluster.releaseLanes();
+        cluster.skipMillis(600); // longer than a request waits for a leader
+        cluster.runMillis(100);
+
+        assertThat(cluster.outcome(write)).get().isInstanceOf(Outcome.Applied.class);
+    }
+
+    @Test
     void aLeaseReadFailsIfTheLeaseEndsMeanwhile() {
         // given a leader with a lease whose state machine is slow to answer
         cluster.runUntilLed();

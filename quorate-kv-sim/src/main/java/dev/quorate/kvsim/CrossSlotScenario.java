@@ -106,6 +106,7 @@ public enum CrossSlotScenario implements CountingScenario {
                 "all locks and rows to be removed",
                 ClusterRest.LIMIT,
                 () -> leftovers(store, rest));
+        cluster.await("all messages to arrive", ClusterRest.LIMIT, store::undelivered);
         switch (store.history.check()) {
             case SERIAL -> store.count("serial histories");
             case UNDECIDED -> store.count("undecided histories");

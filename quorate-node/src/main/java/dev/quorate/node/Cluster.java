@@ -45,6 +45,13 @@ public interface Cluster {
         return Scheduler.system();
     }
 
+    /// This node's wall clock, corrected by those of the others, in microseconds since the epoch.
+    ///
+    /// @hidden
+    default long clusterMicros() {
+        return scheduler().wallMicros();
+    }
+
     /// Shards of the whole cluster.
     Shards shards();
 

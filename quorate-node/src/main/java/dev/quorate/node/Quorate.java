@@ -295,6 +295,12 @@ public final class Quorate implements Cluster, AutoCloseable {
         return health.whyClientsLeave();
     }
 
+    /// @hidden
+    @Override
+    public long clusterMicros() {
+        return parts.gateway().clusterMicros();
+    }
+
     @Override
     public Shards shards() {
         return shards;
@@ -338,6 +344,11 @@ public final class Quorate implements Cluster, AutoCloseable {
             @Override
             public String whyClientsLeave() {
                 return health.whyClientsLeave();
+            }
+
+            @Override
+            public long clusterMicros() {
+                return Quorate.this.clusterMicros();
             }
 
             @Override

@@ -147,6 +147,11 @@ public final class SteppedNode implements Cluster {
         return scheduler;
     }
 
+    @Override
+    public long clusterMicros() {
+        return gateway.clusterMicros();
+    }
+
     /// Reports the state of a link. Without this, the view has no links.
     public void linkChanged(NodeId peer, boolean up) {
         tracker.linkChanged(peer, up);

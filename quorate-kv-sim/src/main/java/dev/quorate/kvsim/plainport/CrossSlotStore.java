@@ -139,6 +139,11 @@ public final class CrossSlotStore extends SimProgram {
                         process.node, options, new StoreClients(process.node, options), views));
     }
 
+    /// See [MessageClients#undelivered].
+    public String undelivered() {
+        return messages.undelivered();
+    }
+
     /// Reads and deletes all keys.
     public void takeAll() {
         callers.getFirst().send(List.of(mix.takeAll()));

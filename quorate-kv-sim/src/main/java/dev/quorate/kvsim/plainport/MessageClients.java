@@ -12,11 +12,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A client that publishes numbers through all groups, and a subscriber on any node. No number may
-/// arrive twice. Without faults each arrives, in order, and before its reply.
+/// arrive twice, and each acknowledged one arrives unless the subscriber is disconnected. Without
+/// faults they arrive in order, and before their replies.
 final class MessageClients {
     /// The first is a log entry; the second uses the number of receivers, and is a transaction.
     private static final List<String> SCRIPTS =
@@ -28,6 +30,7 @@ final class MessageClients {
     private final Function<StoreProcess, RespChannel> connect;
     private final boolean isCalm;
     private final Set<Long> received = new HashSet<>();
+    private final Set<Long> undelivered = new TreeSet<>();
     private final ArrayDeque<Long> unanswered = new ArrayDeque<>();
     private @Nullable Peer subscriber;
     private @Nullable Peer publisher;
@@ -91,12 +94,19 @@ final class MessageClients {
         return unanswered.size();
     }
 
+    /// The messages that the present subscriber must still get, as a sentence; empty if none.
+    String undelivered() {
+        receive();
+        return undelivered.isEmpty() ? "" : "the subscriber lacks the messages " + undelivered;
+    }
+
     void receive() {
         if (subscriber != null && subscriber.isUp()) {
             subscriber.channel().receiveAll().forEach(this::received);
         } else {
             subscriber = null;
             isSubscribed = false;
+            undelivered.clear();
         }
         if (publisher != null && publisher.isUp()) {
             publisher.channel().receive().forEach(this::replied);
@@ -119,18 +129,22 @@ final class MessageClients {
             throw program.cluster.unsafe("message " + number + " arrives after " + lastReceived);
         }
         lastReceived = number;
+        undelivered.remove(number);
         program.count("messages");
     }
 
     private void replied(String reply) {
         long number = unanswered.remove();
-        boolean isDue = isCalm && isSubscribed && number > lastUnsubscribed;
-        if (isDue && reply.equals(":0")) {
+        boolean isDue = isSubscribed && number > lastUnsubscribed;
+        if (isDue && isCalm && reply.equals(":0")) {
             throw program.cluster.unsafe("message " + number + " has no receiver");
         }
         if (isDue && !reply.startsWith("-") && !received.contains(number)) {
-            throw program.cluster.unsafe(
-                    "message " + number + " is acknowledged before its delivery");
+            if (isCalm) {
+                throw program.cluster.unsafe(
+                        "message " + number + " is acknowledged before its delivery");
+            }
+            undelivered.add(number);
         }
     }
 }

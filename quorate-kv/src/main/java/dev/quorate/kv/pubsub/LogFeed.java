@@ -1,5 +1,8 @@
 package dev.quorate.kv.pubsub;
 
+import static dev.quorate.raft.RaftConfig.Timing.CLOCK_DRIFT_PERCENT_MAX;
+import static dev.quorate.raft.RaftConfig.Timing.CLOCK_SKEW_MICROS_MAX;
+
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
@@ -26,6 +29,10 @@ final class LogFeed {
     private static final Duration POSITION = Duration.ofSeconds(1);
     private static final long LATER_NANOS = 200_000_000;
 
+    /// At least twice the allowed skew, even by a fast monotonic clock.
+    private static final long SKEW_WAIT_NANOS =
+            2 * CLOCK_SKEW_MICROS_MAX * 1_000 * (100 + CLOCK_DRIFT_PERCENT_MAX) / 100;
+
     private final Cluster cluster;
     private final LongFunction<KvQuery> query;
     private final Receiver receiver;
@@ -33,9 +40,11 @@ final class LogFeed {
     private final Consumer<GroupId> behind;
     private final Map<GroupId, Watch> watches = new TreeMap<>();
 
-    /// Where to continue with groups that are not watched now; -1 if that is not known yet. Other
-    /// groups are new.
+    /// Where to continue with groups that are not watched now. Other groups are new.
     private final Map<GroupId, Long> positions = new TreeMap<>();
+
+    /// The first log time that counts, for groups that had no leader at the start.
+    private final Map<GroupId, Long> firstMicros = new TreeMap<>();
 
     private @Nullable CompletableFuture<Void> ready;
 
@@ -72,11 +81,8 @@ final class LogFeed {
             run++;
             List<CompletableFuture<Void>> groups = new ArrayList<>();
             positions.clear();
-            GroupLog.all(cluster)
-                    .forEach(group -> {
-                        positions.put(group, -1L);
-                        groups.add(begin(run, group));
-                    });
+            firstMicros.clear();
+            GroupLog.all(cluster).forEach(group -> groups.add(begin(run, group)));
             starting = CompletableFuture.allOf(groups.toArray(CompletableFuture[]::new));
             ready = starting;
             followView(run);
@@ -101,40 +107,48 @@ final class LogFeed {
         return watch == null ? positions.getOrDefault(group, 0L) : watch.index();
     }
 
-    /// Follows a group from its present position. If it has no leader, the position of this node's
-    /// replica is taken. That may lag, so what was written before this call is left out by its
-    /// time.
+    /// Follows a group from its present position.
     private CompletableFuture<Void> begin(long started, GroupId group) {
-        long calledMicros = cluster.scheduler().wallMicros();
+        long calledNanos = cluster.scheduler().nanos();
         return position(group, ReadLevel.LOCAL, Reach.HERE)
                 .thenCompose(own ->
                         position(group, ReadLevel.LINEARIZABLE, Reach.FORWARD)
-                                .thenAccept(index -> {
-                                    if (index >= 0) {
-                                        follow(started, group, index, 0);
-                                    } else if (own >= 0) {
-                                        // the middle of the wait tolerates clocks that are ahead or
-                                        // behind
-                                        follow(
-                                                started,
-                                                group,
-                                                own,
-                                                (calledMicros + cluster.scheduler().wallMicros())
-                                                        / 2);
-                                    } else {
-                                        // nothing can be written to this group now
-                                        cluster.scheduler()
-                                                .after(
-                                                        LATER_NANOS,
-                                                        () -> beginAgain(started, group));
+                                .thenCompose(index -> {
+                                    if (index < 0) {
+                                        return beginByTime(
+                                                started, group, Math.max(own, 0), calledNanos);
                                     }
+                                    follow(started, group, index);
+                                    return CompletableFuture.completedFuture(null);
                                 }));
     }
 
-    private synchronized void beginAgain(long started, GroupId group) {
-        if (run == started && GroupLog.all(cluster).contains(group)) {
-            var _ = begin(started, group);
-        }
+    /// Follows a group without a leader from the position of this node's replica, or else from its
+    /// beginning. What was written before the call is left out by its time, and the leader's clock
+    /// may be ahead or behind. So the first time is the allowed skew away from both ends of a wait.
+    private CompletableFuture<Void> beginByTime(
+            long started, GroupId group, long after, long calledNanos) {
+        CompletableFuture<Void> waited = new CompletableFuture<>();
+        cluster.scheduler()
+                .after(
+                        Math.max(0, calledNanos + SKEW_WAIT_NANOS - cluster.scheduler().nanos()),
+                        () -> waited.complete(null));
+        return waited.thenRun(() -> {
+            synchronized (this) {
+                if (run == started) {
+                    firstMicros.put(group, cluster.clusterMicros() - CLOCK_SKEW_MICROS_MAX);
+                    follow(started, group, after);
+                }
+            }
+        });
+    }
+
+    /// Whether a change was written before the start. Placeholders have no time. A first time in
+    /// the future comes from a clock that has been corrected since.
+    private boolean isEarlier(Change change, long sinceMicros) {
+        return change.stampMicros() != 0
+                && change.stampMicros() < sinceMicros
+                && sinceMicros <= cluster.clusterMicros();
     }
 
     /// The last applied index; -1 if there is no answer. From this query on, the replica keeps a
@@ -146,11 +160,11 @@ final class LogFeed {
                         outcome instanceof Outcome.Applied applied ? applied.at().index() : -1L);
     }
 
-    /// @param sinceMicros log time before which changes are left out; placeholders have no time
-    private synchronized void follow(long started, GroupId group, long after, long sinceMicros) {
+    private synchronized void follow(long started, GroupId group, long after) {
         if (run != started) {
             return;
         }
+        long sinceMicros = firstMicros.getOrDefault(group, 0L);
         Watch watch =
                 Watch.start(
                         new GroupLog(
@@ -160,7 +174,7 @@ final class LogFeed {
                                 () -> behind.accept(group)),
                         after,
                         change -> {
-                            if (change.stampMicros() == 0 || change.stampMicros() >= sinceMicros) {
+                            if (!isEarlier(change, sinceMicros)) {
                                 receiver.received(group, change);
                             }
                         },
@@ -189,8 +203,8 @@ final class LogFeed {
             return; // it was removed, or is followed again
         }
         if (after == 0 && cause instanceof CompactedException kept) {
-            // the beginning of a new group
-            follow(started, group, kept.index(), 0);
+            // the beginning of what the group keeps
+            follow(started, group, kept.index());
         } else if (cluster.shards().isOpen()) {
             lost.run();
         }
@@ -210,8 +224,8 @@ final class LogFeed {
                                     GroupLog.all(cluster)
                                             .forEach(group -> {
                                                 long after = positions.getOrDefault(group, 0L);
-                                                if (!watches.containsKey(group) && after >= 0) {
-                                                    follow(started, group, after, 0);
+                                                if (!watches.containsKey(group)) {
+                                                    follow(started, group, after);
                                                 }
                                             });
                                 }

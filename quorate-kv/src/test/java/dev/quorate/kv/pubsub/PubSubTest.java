@@ -20,6 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class PubSubTest {
+    /// Nearly the most by which the clocks of two nodes may differ.
+    private static final Duration SKEW = Duration.ofMillis(480);
+
     @RegisterExtension
     private final RunningServer running = new RunningServer(ListenerRole.CLUSTER);
 
@@ -58,9 +61,7 @@ class PubSubTest {
 
     @Test
     void aSubscriberWithoutALeaderGetsNoEarlierMessage() throws Exception {
-        cluster.failsLinearizableReads = true;
-        subscriber.call("SUBSCRIBE a");
-        cluster.failsLinearizableReads = false;
+        subscribeWithoutALeader();
 
         // the log's time is in the past, as on a replica that catches up
         publisher.call("PUBLISH a earlier");
@@ -68,6 +69,52 @@ class PubSubTest {
         publisher.call("PUBLISH a later");
 
         assertThat(subscriber.read()).isEqualTo("[message, a, later]");
+    }
+
+    @Test
+    void aSubscriberWithoutALeaderToleratesTheAllowedSkewInBothDirections() throws Exception {
+        cluster.setClock(SKEW.negated());
+        subscribeWithoutALeader();
+
+        publisher.call("PUBLISH a earlier");
+        cluster.tickUntil(SKEW);
+        publisher.call("PUBLISH a later");
+
+        assertThat(subscriber.read()).isEqualTo("[message, a, later]");
+    }
+
+    @Test
+    void aSubscriberWithoutALeaderGetsMessagesAfterItsClockIsCorrected() throws Exception {
+        cluster.setClock(Duration.ofHours(1));
+        subscribeWithoutALeader();
+        cluster.setClock(Duration.ZERO);
+
+        publisher.call("PUBLISH a later");
+
+        assertThat(subscriber.read()).isEqualTo("[message, a, later]");
+    }
+
+    @Test
+    void aSubscriberWithoutALeaderOrAReplicaGetsTheFirstLaterMessage() throws Exception {
+        publisher.call("PUBLISH a earlier");
+        cluster.setClock(Duration.ZERO);
+        cluster.failsLocalReads = true;
+        cluster.failsLinearizableReads = true;
+        subscriber.call("SUBSCRIBE a");
+
+        // as by a leader that this node does not reach yet
+        cluster.tickUntil(Duration.ZERO);
+        publisher.call("PUBLISH a later");
+        cluster.failsLinearizableReads = false;
+        publisher.call("PUBLISH a last");
+
+        assertThat(subscriber.read()).isEqualTo("[message, a, later]");
+    }
+
+    private void subscribeWithoutALeader() throws Exception {
+        cluster.failsLinearizableReads = true;
+        subscriber.call("SUBSCRIBE a");
+        cluster.failsLinearizableReads = false;
     }
 
     @Test

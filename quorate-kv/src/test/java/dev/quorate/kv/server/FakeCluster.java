@@ -74,6 +74,7 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
     private long index;
     private GroupId lastGroup = new GroupId(1);
     private long nowMicros = 1_700_000_000_000_000L;
+    private volatile long correctionMicros;
     private volatile @Nullable Outcome outcome;
     private volatile String otherClient = "127.0.0.1:7002";
     private volatile @Nullable Reach lastReach;
@@ -244,7 +245,8 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
         lastLevel = level;
         lastReadDeadline = deadline;
         Outcome late = new Outcome.Rejected(Code.TIMEOUT, Retry.NOW, null, "time is over");
-        if (failsLinearizableReads && level.equals(ReadLevel.LINEARIZABLE)) {
+        if ((failsLinearizableReads && level.equals(ReadLevel.LINEARIZABLE))
+                || (failsLocalReads && reach == Reach.HERE)) {
             return CompletableFuture.completedFuture(late);
         }
         return run(
@@ -423,6 +425,25 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
 
     /// As on a node that reaches no leader.
     public volatile boolean failsLinearizableReads;
+
+    /// As on a node without replicas.
+    public volatile boolean failsLocalReads;
+
+    /// Sets [#clusterMicros] ahead of log time, which stands still between ticks.
+    public void setClock(Duration ahead) {
+        correctionMicros = nowMicros + ahead.toNanos() / 1000 - scheduler().wallMicros();
+    }
+
+    /// Lets log time advance until it is at most so far behind [#clusterMicros].
+    public void tickUntil(Duration behind) {
+        long nanos = (clusterMicros() - nowMicros) * 1000 - behind.toNanos();
+        tickAfter(Duration.ofNanos(Math.max(0, nanos)));
+    }
+
+    @Override
+    public long clusterMicros() {
+        return scheduler().wallMicros() + correctionMicros;
+    }
 
     /// What [#whyClientsLeave] returns.
     public volatile String leavingCause = "";

@@ -98,7 +98,7 @@ public final class RequestGateway {
     }
 
     /// The cluster's time, in microseconds since the epoch.
-    long clusterMicros() {
+    public long clusterMicros() {
         return reactor.clusterMicros();
     }
 

@@ -24,11 +24,7 @@ class CrossSlotScenarioTest {
     @EnumSource
     @Tag("full")
     void seedsHaveASerialOrder(CrossSlotScenario scenario) {
-        int seeds =
-                scenario == CrossSlotScenario.STORE_LARGE
-                                || scenario == CrossSlotScenario.STORE_VIEWS
-                        ? 4
-                        : 10;
+        int seeds = scenario == CrossSlotScenario.STORE_VIEWS ? 4 : 10;
         Map<String, Integer> counts = scenario.count(1, seeds);
 
         assertThat(counts)

@@ -13,6 +13,16 @@ class Note
   end
 end
 
+# Sidekiq does not stop its heartbeat thread, so a late beat would list the worker again.
+module LastHeartbeat
+  LOCK = Mutex.new
+
+  def heartbeat = LOCK.synchronize { super unless stopping? }
+
+  def clear_heartbeat = LOCK.synchronize { super }
+end
+Sidekiq.configure_server { Sidekiq::Launcher.prepend(LastHeartbeat) }
+
 def await(what)
   Timeout.timeout(120, nil, "waited in vain for #{what}") { sleep 0.05 until yield }
 end

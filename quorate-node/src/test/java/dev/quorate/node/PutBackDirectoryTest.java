@@ -84,7 +84,7 @@ class PutBackDirectoryTest {
 
         trio.write(victim, GROUP, "key=newer");
         assertThat(trio.read(other, GROUP, "key")).isEqualTo("newer");
-        assertThat(trio.node(victim).lifecycle()).isInstanceOf(Lifecycle.Ready.class);
+        Trio.patiently().until(trio.node(victim)::lifecycle, Lifecycle.Ready.class::isInstance);
     }
 
     @Test

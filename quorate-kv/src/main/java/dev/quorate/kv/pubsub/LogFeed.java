@@ -57,7 +57,7 @@ final class LogFeed {
     }
 
     /// @param query asks for what follows after an index
-    /// @param lost called when something was missed, because this node was too slow
+    /// @param lost called when something may have been missed, because this node was too slow
     /// @param behind called while a group has more than one reply can carry
     LogFeed(
             Cluster cluster,
@@ -183,15 +183,14 @@ final class LogFeed {
         var _ =
                 watch.ended()
                         .exceptionally(failure -> {
-                            ended(started, group, after, failure);
+                            ended(started, group, failure);
                             return null;
                         });
     }
 
-    private void ended(long started, GroupId group, long after, Throwable failure) {
-        Watch watch;
+    private void ended(long started, GroupId group, Throwable failure) {
         synchronized (this) {
-            watch = watches.get(group);
+            Watch watch = watches.get(group);
             if (run != started || watch == null) {
                 return;
             }
@@ -199,13 +198,11 @@ final class LogFeed {
             positions.put(group, watch.index());
         }
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        if (!cluster.view().groupOfVShard().contains(group)) {
-            return; // it was removed, or is followed again
-        }
-        if (after == 0 && cause instanceof CompactedException kept) {
-            // the beginning of what the group keeps
-            follow(started, group, kept.index());
-        } else if (cluster.shards().isOpen()) {
+        // otherwise the group was removed, or is followed again
+        boolean hasGap =
+                cause instanceof CompactedException
+                        || cluster.view().groupOfVShard().contains(group);
+        if (hasGap && cluster.shards().isOpen()) {
             lost.run();
         }
     }

@@ -5,26 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.kv.KvServer;
 import dev.quorate.kv.KvStateMachines;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.QueryCodec;
+import dev.quorate.kv.server.Client;
+import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Shards;
 import dev.quorate.types.GroupId;
-import dev.quorate.types.VShardId;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class GroupLogTest {
     private static final GroupId GROUP = new GroupId(1);
 
-    /// A node in whose view all vShards have moved to another group.
+    /// A node in whose view all vShards have moved to other groups.
     private record Emptied(Quorate node) implements Cluster {
         @Override
         public ClusterView view() {
@@ -35,7 +38,7 @@ class GroupLogTest {
                     real.epoch(),
                     real.nodes(),
                     real.groups(),
-                    Collections.nCopies(VShardId.COUNT, new GroupId(2)));
+                    List.of());
         }
 
         @Override
@@ -67,6 +70,32 @@ class GroupLogTest {
                     .isInstanceOfSatisfying(
                             Outcome.Applied.class,
                             applied -> assertThat(applied.group()).isEqualTo(GROUP));
+        }
+    }
+
+    @Test
+    void aGapInAGroupWithoutVShardsIsReported(@TempDir Path directory) throws Exception {
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
+                Quorate node = Quorate.startSingle(directory, machines);
+                KvServer server = KvServer.start(node, ListenerOptions.at("127.0.0.1", 0));
+                Client client = new Client(server.address())) {
+            // more events than a group keeps while no node follows them
+            for (int i = 0; i < 100; i++) {
+                assertThat(client.call("SET " + "k".repeat(1_000) + " 1")).isEqualTo("+OK");
+            }
+            CompletableFuture<Void> lost = new CompletableFuture<>();
+            LogFeed feed =
+                    new LogFeed(
+                            new Emptied(node),
+                            after -> new KvQuery.Events(Math.min(after, 0)),
+                            (_, _) -> {},
+                            () -> lost.complete(null),
+                            _ -> {});
+
+            feed.start().join();
+
+            assertThat(lost).succeedsWithin(Duration.ofSeconds(30));
+            feed.stop();
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.kv.pubsub;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.server.Client;
@@ -10,6 +11,8 @@ import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import java.io.EOFException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +21,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PubSubTest {
     /// Nearly the most by which the clocks of two nodes may differ.
@@ -109,6 +114,38 @@ class PubSubTest {
         publisher.call("PUBLISH a last");
 
         assertThat(subscriber.read()).isEqualTo("[message, a, later]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSubscriberThatBeganWithoutAReplicaIsDisconnectedAtAGap(boolean hasReceived)
+            throws Exception {
+        cluster.setClock(Duration.ZERO);
+        cluster.failsAllReads = true;
+        subscriber.call("SUBSCRIBE a");
+        cluster.tickUntil(Duration.ZERO);
+        if (hasReceived) {
+            cluster.failsAllReads = false;
+            publisher.call("PUBLISH a first");
+            assertThat(subscriber.read()).isEqualTo("[message, a, first]");
+            cluster.failsAllReads = true;
+            // answers a query that was waiting
+            publisher.call("PUBLISH a second");
+        }
+
+        publisher.call("PUBLISH a dropped");
+        cluster.reopen();
+        cluster.failsAllReads = false;
+        publisher.call("PUBLISH a last");
+
+        assertThatThrownBy(() -> readUntil("[message, a, last]")).isInstanceOf(EOFException.class);
+    }
+
+    private void readUntil(String wanted) throws IOException {
+        String message;
+        do {
+            message = subscriber.read();
+        } while (!message.equals(wanted));
     }
 
     private void subscribeWithoutALeader() throws Exception {

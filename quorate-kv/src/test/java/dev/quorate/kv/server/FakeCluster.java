@@ -245,7 +245,8 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
         lastLevel = level;
         lastReadDeadline = deadline;
         Outcome late = new Outcome.Rejected(Code.TIMEOUT, Retry.NOW, null, "time is over");
-        if ((failsLinearizableReads && level.equals(ReadLevel.LINEARIZABLE))
+        if (failsAllReads
+                || (failsLinearizableReads && level.equals(ReadLevel.LINEARIZABLE))
                 || (failsLocalReads && reach == Reach.HERE)) {
             return CompletableFuture.completedFuture(late);
         }
@@ -425,6 +426,9 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
 
     /// As on a node that reaches no leader.
     public volatile boolean failsLinearizableReads;
+
+    /// As on a node that reaches no replica.
+    public volatile boolean failsAllReads;
 
     /// As on a node without replicas.
     public volatile boolean failsLocalReads;

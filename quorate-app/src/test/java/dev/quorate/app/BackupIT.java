@@ -232,7 +232,8 @@ class BackupIT {
                     .hasLineCount(3)
                     .contains(backup + " is complete")
                     .contains("With --at: any moment from ");
-            run(0, "restore", backup.toString(), "--dir", home);
+            assertThat(run(0, "restore", backup.toString(), "--dir", home))
+                    .contains("that you have revoked since");
             try (JedisCluster jedis = fleet.jedis()) {
                 assertThat(jedis.get("old")).isEqualTo("value");
                 assertThat(jedis.ttl("short")).isBetween(1L, 3600L);

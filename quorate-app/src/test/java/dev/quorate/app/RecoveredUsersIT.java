@@ -93,7 +93,31 @@ class RecoveredUsersIT {
                 .contains("Users to revoke", "Nothing was changed");
         assertThat(onTerminal(fleet.home(3), "all\nn\n", Main.FAILED))
                 .contains("Nothing was changed");
-        assertThat(fleet.run(3, "recover").expect(0)).contains("add --apply --lost 1,2");
+        assertThat(fleet.run(3, "recover").expect(0))
+                .contains("add --apply --lost 1,2 --revoke-users NAMES");
+        assertThat(refusal(fleet, "NAMES")).contains("no user NAMES");
+    }
+
+    @Test
+    void aScriptOfAnEarlierReleaseIsWarnedAndItsRecoveryCanBeRepeated() throws Exception {
+        try (Fleet fleet = new Fleet(directory, 1, Map.of())) {
+            loseRevocations(fleet);
+
+            String out = fleet.run(3, "recover", "--apply", "--lost", "1,2").expect(0);
+
+            assertThat(out.lines().toList().getLast()).contains("all users were kept");
+            Matcher copy = Pattern.compile("The state before is in (.*)\\.").matcher(out);
+            assertThat(copy.find()).as(out).isTrue();
+            Path aside = Files.move(Path.of(copy.group(1)), directory.resolve("copy"));
+            Files.move(fleet.home(3), directory.resolve("kept-users"));
+            Files.move(aside, fleet.home(3));
+            assertThat(recover(fleet, "admin:amy").expect(0)).doesNotContain("all users were kept");
+            fleet.start(3);
+            as(fleet, 3, "app", "kept", Jedis::ping);
+            assertThat(fleet.run(3, "user", "list").expect(0))
+                    .contains("bob")
+                    .doesNotContain("amy");
+        }
     }
 
     @Test

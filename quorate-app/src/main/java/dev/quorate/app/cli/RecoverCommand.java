@@ -146,6 +146,9 @@ public final class RecoverCommand implements Callable<Integer> {
             print(isJson, "Recovered: start the nodes, then join new ones.");
             copies.forEach(copy -> print(isJson, "The state before is in " + copy + "."));
             print(isJson, "Tasks of entities wait until `quorate outbox --resume`.");
+            if (decided.isUnasked()) {
+                print(isJson, UserRevocation.UNDECIDED);
+            }
         } else if (recovery.isBegun()) {
             print(isJson, "A recovery was interrupted: complete it with --apply.");
         } else if (document.needed()) {
@@ -155,7 +158,12 @@ public final class RecoverCommand implements Callable<Integer> {
                     isJson,
                     "Nothing was changed. To recover, and to refuse the lost nodes for ever:");
             List<Long> gone = document.lost();
-            print(isJson, "add --apply" + (gone.isEmpty() ? "" : " --lost " + numbers(gone)));
+            boolean needsUsers = revocation.isMissing(recovery, document.mayLackMetadata());
+            print(
+                    isJson,
+                    "add --apply"
+                            + (gone.isEmpty() ? "" : " --lost " + numbers(gone))
+                            + (needsUsers ? " --revoke-users NAMES" : ""));
         } else {
             print(isJson, "Every group can elect a leader: start the nodes.");
         }

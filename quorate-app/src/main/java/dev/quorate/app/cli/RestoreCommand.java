@@ -29,6 +29,10 @@ import picocli.CommandLine.Spec;
             "All checksums are verified first. The cluster must be new, or emptied.",
         })
 public final class RestoreCommand implements Callable<Integer> {
+    private static final String USERS =
+            "If the backup has users or passwords that you have revoked since, they may be valid"
+                    + " again. Check `quorate user list` and `ACL LIST`.";
+
     @Mixin private AdminOptions options = new AdminOptions();
 
     @Parameters(
@@ -104,6 +108,8 @@ public final class RestoreCommand implements Callable<Integer> {
                 new RestoreSource(
                         address.location(), time, keyFile == null ? null : address.keyFile());
         int status = BackupCommand.run(options, AdminApi.RESTORE, body, address.location());
+        options.errors().println(USERS);
+        options.errors().flush();
         reportPause();
         return status;
     }

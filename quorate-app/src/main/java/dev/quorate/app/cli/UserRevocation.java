@@ -26,13 +26,20 @@ final class UserRevocation {
             description =
                     "Users to remove before any node starts, such as admin:amy,redis:app, or all or"
                             + " none. redis:default gets a new password instead. Without this a"
-                            + " terminal asks, and a script keeps all users.")
+                            + " terminal asks, and a script keeps all users, which is deprecated.")
     private List<String> given = new ArrayList<>();
+
+    /// The last line of a recovery that keeps the users without a decision.
+    static final String UNDECIDED =
+            "Warning: all users were kept, because --revoke-users is missing. That is deprecated."
+                    + " If a user was removed or changed recently, start no node: replace each"
+                    + " directory by its copy, and recover again with this option.";
 
     /// A recovery with its revocations.
     ///
     /// @param lines what the operator must be told before the first change
-    record Decided(ClusterRecovery recovery, List<String> lines) {}
+    /// @param isUnasked whether users are kept although the operator should have decided on them
+    record Decided(ClusterRecovery recovery, List<String> lines, boolean isUnasked) {}
 
     /// The warning for a recovery in which group 0 may lack entries.
     static String warning(SurvivingUsers users) {
@@ -41,11 +48,17 @@ final class UserRevocation {
                 + String.join(", ", users.names())
                 + (users.hasCredentials() ? "." : " (without a password).")
                 + " Name with --revoke-users those that were removed or changed since these nodes"
-                + " lost contact with the others, or `all` if you cannot tell.";
+                + " lost contact with the others: `none` if there are none, or `all` if you cannot"
+                + " tell.";
     }
 
     boolean isGiven() {
         return !given.isEmpty();
+    }
+
+    /// Whether the option is missing although a revoked credential may have survived.
+    boolean isMissing(ClusterRecovery recovery, boolean mayLackMetadata) {
+        return !isGiven() && mayLackMetadata && recovery.users().hasCredentials();
     }
 
     /// Checks the option as [#decide] does, and says what it would do.
@@ -68,7 +81,8 @@ final class UserRevocation {
         }
         SurvivingUsers users = recovery.users();
         List<String> answers = given;
-        if (!isGiven() && mayLackMetadata && users.hasCredentials()) {
+        boolean isMissing = isMissing(recovery, mayLackMetadata);
+        if (isMissing) {
             answers =
                     confirmation
                             .ask("Users to revoke (names as listed above, all or none):")
@@ -77,13 +91,15 @@ final class UserRevocation {
         }
         NavigableSet<String> names = names(users, answers);
         if (names.isEmpty()) {
-            return new Decided(recovery, List.of());
+            return new Decided(recovery, List.of(), isMissing && answers.isEmpty());
         }
         byte[] random = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(random);
         String password = HexFormat.of().formatHex(random);
         return new Decided(
-                revoking(recovery, names, password), lines(names, "the password " + password));
+                revoking(recovery, names, password),
+                lines(names, "the password " + password),
+                /* isUnasked= */ false);
     }
 
     private static ClusterRecovery revoking(
@@ -108,7 +124,9 @@ final class UserRevocation {
                             + " clients can reach the nodes.");
         }
         return new Decided(
-                recovery, lines(revoked, "the password that the interrupted run has printed."));
+                recovery,
+                lines(revoked, "the password that the interrupted run has printed."),
+                /* isUnasked= */ false);
     }
 
     private static List<String> lines(NavigableSet<String> names, String password) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,7 @@ import org.springframework.session.data.redis.RedisSessionRepository;
 import org.springframework.session.data.redis.config.ConfigureNotifyKeyspaceEventsAction;
 import org.springframework.session.events.SessionExpiredEvent;
 import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
 
 /// Spring Data Redis and Spring Session, with and without support for Redis Cluster.
 abstract class SpringCases {
@@ -127,6 +129,44 @@ abstract class SpringCases {
             await("the other cache")
                     .atMost(LIMIT)
                     .until(() -> "Ada".equals(kept.get("ada", String.class)));
+        }
+    }
+
+    @Test
+    void aCacheIsClearedWithASlotMapFromBeforeANodeCameBack() throws IOException {
+        ReadyFile.Node first = dev.ready().nodes().getFirst();
+        ReadyFile.Node returning = dev.ready().nodes().getLast();
+        Clusters.kill(returning);
+        await("the elections").atMost(LIMIT).until(() -> !isMaster(returning, first));
+        // without options, Lettuce keeps its first slot map
+        var factory =
+                new LettuceConnectionFactory(new RedisClusterConfiguration(List.of(first.redis())));
+        factory.start();
+        try {
+            Cache cache = RedisCacheManager.create(factory).getCache("outdated");
+            IntStream.range(0, 100).forEach(i -> cache.put(i, "book"));
+            await("all values").atMost(LIMIT).until(() -> cachedBooks(cache) == 100);
+            Clusters.restart(returning);
+            Clusters.awaitReady(returning);
+            await("its groups").atMost(LIMIT).until(() -> isMaster(returning, first));
+
+            cache.clear();
+
+            await("an empty cache").atMost(LIMIT).until(() -> cachedBooks(cache) == 0);
+        } finally {
+            factory.destroy();
+        }
+    }
+
+    private static long cachedBooks(Cache cache) {
+        return IntStream.range(0, 100).filter(i -> cache.get(i) != null).count();
+    }
+
+    private static boolean isMaster(ReadyFile.Node node, ReadyFile.Node asked) {
+        try (Jedis jedis = new Jedis(HostAndPort.from(asked.redis()))) {
+            return jedis.clusterNodes()
+                    .lines()
+                    .anyMatch(line -> line.contains(node.redis() + "@") && line.contains("master"));
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.kvsim.cluster.ClusterRest;
+import dev.quorate.kvsim.plainport.ChangingMasters;
 import dev.quorate.kvsim.plainport.DisjointKeys;
 import dev.quorate.kvsim.plainport.ExpiringPairs;
 import dev.quorate.kvsim.plainport.FullDisks;
@@ -16,7 +17,7 @@ import dev.quorate.types.ClusterVersion;
 import java.util.Locale;
 import java.util.Map;
 
-/// Situations on the plain port that random faults rarely create.
+/// Situations on the Redis ports that random faults rarely create.
 public enum PlainPortScenario implements CountingScenario {
     /// Replies to commits and to `WATCH` are lost: [LostReplies].
     STORE_DOUBT,
@@ -36,7 +37,9 @@ public enum PlainPortScenario implements CountingScenario {
     /// A node cannot serve its clients: [LeavingClients].
     STORE_LEAVING,
     /// Data fills the disks: [FullDisks].
-    FULL_DISKS;
+    FULL_DISKS,
+    /// Cluster clients list or flush all keys while masters change: [ChangingMasters].
+    STORE_MASTERS;
 
     @Override
     public String label() {
@@ -55,6 +58,7 @@ public enum PlainPortScenario implements CountingScenario {
                     case STORE_APART -> new DisjointKeys(cluster);
                     case STORE_LEAVING -> new LeavingClients(cluster);
                     case FULL_DISKS -> new FullDisks(cluster);
+                    case STORE_MASTERS -> new ChangingMasters(cluster);
                 };
         cluster.create(
                 store,
@@ -65,6 +69,7 @@ public enum PlainPortScenario implements CountingScenario {
                             StoreScenario.STORE_CALM.config(store.random);
                     case STORE_LEAVING -> ((LeavingClients) store).config();
                     case FULL_DISKS -> ((FullDisks) store).config();
+                    case STORE_MASTERS -> ((ChangingMasters) store).config();
                 },
                 Faults.NONE,
                 1,

@@ -8,7 +8,7 @@ import dev.quorate.kv.handler.CommandPlanner.Call;
 import dev.quorate.kv.keyspace.ExpiredKeys;
 import dev.quorate.kv.pubsub.Topic;
 import dev.quorate.kv.request.DatabaseNames;
-import dev.quorate.kv.route.KeyspaceScope;
+import dev.quorate.kv.route.MasterShards;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.ListenerOptions;
@@ -21,9 +21,9 @@ import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.listener.request.RefusedException;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.topology.ListenerRole;
-import dev.quorate.listener.topology.Topology;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
+import dev.quorate.node.Shards;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -49,6 +49,7 @@ public final class CommandDispatcher extends RequestDispatcher {
     private final ConfigCommands configCommands;
 
     private final ShardRoute route;
+    private final MasterShards masterShards;
     private final KeyspaceCommands keyspace;
     private final KeyStatistics statistics;
     private final KeyTransfer keyTransfer;
@@ -70,34 +71,33 @@ public final class CommandDispatcher extends RequestDispatcher {
         this.role = listener.role();
         this.dataCommands = new DataCommands();
         this.sentinel = new SentinelCommands(cluster, options, clients.pubSub(), listener);
-        this.scripting = new ScriptingCommands(clients.scripts(), this::scope);
+        this.masterShards = new MasterShards(this::topology, role, cluster.scheduler());
+        this.scripting = new ScriptingCommands(clients.scripts(), masterShards::led);
 
         this.configCommands = new ConfigCommands(options, clients, listener);
 
-        this.route =
-                new ShardRoute(
-                        cluster,
-                        cluster.shards().withoutRetries().awaitingResults(),
-                        options.deadline(),
-                        options.reads(),
-                        options.readOnly(),
-                        role,
-                        clients.pubSub().nodes()::receivers);
+        Shards once = cluster.shards().withoutRetries().awaitingResults();
+        this.route = newRoute(once, role);
         this.pubSubCommands = new PubSubCommands(clients, route);
-        this.keyspace = new KeyspaceCommands(this::scope, route, role);
+        this.keyspace =
+                new KeyspaceCommands(
+                        masterShards,
+                        role == ListenerRole.CLUSTER ? newRoute(once, ListenerRole.PLAIN) : route,
+                        role);
         this.statistics = new KeyStatistics(keyspace, cluster.scheduler());
         // its steps run one after the other, and cannot be retried together
-        this.keyTransfer =
-                new KeyTransfer(
-                        new ShardRoute(
-                                cluster,
-                                cluster.shards(),
-                                options.deadline(),
-                                options.reads(),
-                                options.readOnly(),
-                                role,
-                                clients.pubSub().nodes()::receivers),
-                        this::valueBytesMax);
+        this.keyTransfer = new KeyTransfer(newRoute(cluster.shards(), role), this::valueBytesMax);
+    }
+
+    private ShardRoute newRoute(Shards shards, ListenerRole as) {
+        return new ShardRoute(
+                cluster,
+                shards,
+                options.deadline(),
+                options.reads(),
+                options.readOnly(),
+                as,
+                clients.pubSub().nodes()::receivers);
     }
 
     @Override
@@ -157,6 +157,7 @@ public final class CommandDispatcher extends RequestDispatcher {
     @Override
     public void followCluster() {
         super.followCluster();
+        masterShards.follow();
         var _ = clients.eventSetting().refresh();
         if (role == ListenerRole.PLAIN) {
             var _ = sentinel.refresh();
@@ -305,16 +306,5 @@ public final class CommandDispatcher extends RequestDispatcher {
                                 + ",avg_ttl=0");
             }
         }
-    }
-
-    /// The vShards that commands on all keys cover.
-    private KeyspaceScope scope() {
-        Topology now = topology();
-        if (role == ListenerRole.PLAIN) {
-            return new KeyspaceScope(now.view(), null);
-        }
-        Topology.Node self = now.self(role);
-        Topology.Node master = role == ListenerRole.REPLICA ? now.masterOf(self) : self;
-        return new KeyspaceScope(now.view(), (master == null ? self : master).id());
     }
 }

@@ -6,7 +6,7 @@ import dev.quorate.kv.command.KeyPage;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.request.ScanOptions;
-import dev.quorate.kv.route.KeyspaceScope;
+import dev.quorate.kv.route.MasterShards;
 import dev.quorate.kv.route.PageWalk;
 import dev.quorate.kv.route.RemainingShards;
 import dev.quorate.kv.route.ScanCursor;
@@ -34,7 +34,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Commands on all keys: `SCAN`, `KEYS`, `DBSIZE`, `RANDOMKEY`, `FLUSHDB`. Each works in steps of
@@ -49,14 +48,14 @@ final class KeyspaceCommands {
                             + Limits.SMALL_ANSWER_BYTES_MAX
                             + " bytes: use SCAN instead");
 
-    private final Supplier<KeyspaceScope> scope;
+    private final MasterShards shards;
     private final ShardRoute route;
     private final ListenerRole role;
     private final AtomicInteger scanWidth = new AtomicInteger(1);
 
-    /// @param scope supplies the vShards that are covered now
-    KeyspaceCommands(Supplier<KeyspaceScope> scope, ShardRoute route, ListenerRole role) {
-        this.scope = scope;
+    /// @param route must forward requests, because this node need not lead what it covers
+    KeyspaceCommands(MasterShards shards, ShardRoute route, ListenerRole role) {
+        this.shards = shards;
         this.route = route;
         this.role = role;
     }
@@ -80,7 +79,7 @@ final class KeyspaceCommands {
     /// Counts the stored keys, also expired ones; see [DatabaseSizes#of]. Each vShard counts once,
     /// unless a node is older than queries. The future never fails.
     CompletableFuture<Reply> sizes(boolean withExpiring) {
-        List<VShardSet> groups = scope.get().groups();
+        List<VShardSet> groups = shards.counted().groups();
         return groups.isEmpty() || !route.hasQueries()
                 ? sumOf(groups.stream().map(group -> size(group, withExpiring)).toList())
                 : route.count(
@@ -90,7 +89,7 @@ final class KeyspaceCommands {
     /// Like [#sizes], but without the writes of transactions that still hold their locks.
     CompletableFuture<Reply> sizesBesideLocks() {
         return sumOf(
-                scope.get().groups().stream()
+                shards.counted().groups().stream()
                         .map(group -> size(group, /* withExpiring= */ true))
                         .toList());
     }
@@ -117,7 +116,9 @@ final class KeyspaceCommands {
         Bytes pattern = ScanOptions.pattern(request.get(1));
         Listing listing = new Listing(database, pattern, _ -> true, Long.MAX_VALUE);
         return new Plan.Exclusive(
-                () -> listing.attempt(scope.get().groups()), Limits.SMALL_ANSWER_BYTES_MAX, true);
+                () -> listing.attempt(shards.listed().groups()),
+                Limits.SMALL_ANSWER_BYTES_MAX,
+                true);
     }
 
     Plan planRandom(Database database) {
@@ -144,7 +145,13 @@ final class KeyspaceCommands {
         ScanOptions options = ScanOptions.parse(request.subList(2, request.size()), false);
         return new Plan.Exclusive(
                 () ->
-                        new ScanStep(scope.get(), cursor, options, database, scanWidth, this::ask)
+                        new ScanStep(
+                                        shards.listed(),
+                                        cursor,
+                                        options,
+                                        database,
+                                        scanWidth,
+                                        this::ask)
                                 .start(),
                 2 * ScanStep.KEY_BYTES_MAX,
                 true);
@@ -171,7 +178,7 @@ final class KeyspaceCommands {
                 : new Plan.Exclusive(
                         () ->
                                 new Listing(Database.FIRST, Bytes.EMPTY, inSlot, max)
-                                        .attempt(scope.get().groups(vshard, vshard + 1)),
+                                        .attempt(shards.counted().groups(vshard, vshard + 1)),
                         Limits.SMALL_ANSWER_BYTES_MAX,
                         true);
     }
@@ -179,7 +186,7 @@ final class KeyspaceCommands {
     private CompletableFuture<Reply> count(int vshard, Predicate<Bytes> filter) {
         long[] count = {0};
         List<CompletableFuture<Reply>> walks = new ArrayList<>();
-        for (VShardSet group : scope.get().groups(vshard, vshard + 1)) {
+        for (VShardSet group : shards.counted().groups(vshard, vshard + 1)) {
             walks.add(
                     PageWalk.start(
                             group,
@@ -277,7 +284,7 @@ final class KeyspaceCommands {
                                     return reply;
                                 });
         List<CompletableFuture<Reply>> walks = new ArrayList<>();
-        for (VShardSet part : remaining.next(scope.get().groups())) {
+        for (VShardSet part : remaining.next(shards.listed().groups())) {
             walks.add(
                     PageWalk.start(part, removal, _ -> null)
                             .thenApply(end -> remaining.ended(part, end)));
@@ -320,7 +327,7 @@ final class KeyspaceCommands {
 
     /// Chooses a group by its number of keys, then a key of the group.
     private CompletableFuture<Reply> random(Database database) {
-        List<VShardSet> groups = scope.get().groups();
+        List<VShardSet> groups = shards.counted().groups();
         List<CompletableFuture<Reply>> sizes =
                 groups.stream().map(group -> size(group, false)).toList();
         return sumOf(sizes)

@@ -2,12 +2,12 @@ package dev.quorate.kv.route;
 
 import dev.quorate.node.ClusterView;
 import dev.quorate.types.GroupId;
-import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The vShards that commands on all keys cover: those of one master, as in a Redis Cluster, or, for
@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 public final class KeyspaceScope {
     private final @Nullable GroupId[] groupOf = new GroupId[VShardId.COUNT];
 
-    /// @param master leader of the groups that are covered; null for all groups
-    public KeyspaceScope(ClusterView view, @Nullable NodeId master) {
+    /// @param isCovered tests the number of a vShard
+    public KeyspaceScope(ClusterView view, IntPredicate isCovered) {
         for (int v = 0; v < view.groupOfVShard().size(); v++) {
             ClusterView.Group group = view.groupOf(new VShardId(v));
-            if (group != null && (master == null || master.equals(group.leader()))) {
+            if (group != null && isCovered.test(v)) {
                 groupOf[v] = group.id();
             }
         }

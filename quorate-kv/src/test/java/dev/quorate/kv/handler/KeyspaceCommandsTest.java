@@ -9,6 +9,7 @@ import dev.quorate.api.Outcome.Retry;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
@@ -120,17 +121,45 @@ class KeyspaceCommandsTest {
     void clusterClientsSeeTheKeysThatTheirNodeLeads() throws IOException {
         Set<String> all = write("k", 400);
         cluster.leader(new GroupId(2), FakeCluster.OTHER);
+        var port = new ListenerOptions.Listener(ListenerRole.CLUSTER, "127.0.0.1", 0);
+        Client client = running.connect(running.start(ListenerOptions.of(port)));
+        assertThat(items(client.call("KEYS *"))).hasSizeBetween(200, 399);
+        // every client knows the other node as a master
         cluster.leader(new GroupId(3), FakeCluster.OTHER);
 
-        List<String> own = scan(aware, "", _ -> {});
+        List<String> own = scan(client, "", _ -> {});
 
         assertThat(own).hasSizeBetween(100, 300).isSubsetOf(all);
-        assertThat(items(aware.call("KEYS *"))).containsExactlyInAnyOrderElementsOf(own);
-        assertThat(aware.call("DBSIZE")).isEqualTo(":" + own.size());
-        assertThat(own).contains(aware.call("RANDOMKEY"));
-        assertThat(aware.call("FLUSHDB")).isEqualTo("+OK");
-        assertThat(aware.call("DBSIZE")).isEqualTo(":0");
+        assertThat(items(client.call("KEYS *"))).containsExactlyInAnyOrderElementsOf(own);
+        assertThat(client.call("DBSIZE")).isEqualTo(":" + own.size());
+        assertThat(own).contains(client.call("RANDOMKEY"));
+        assertThat(client.call("FLUSHDB")).isEqualTo("+OK");
+        assertThat(client.call("DBSIZE")).isEqualTo(":0");
         assertThat(plain.call("DBSIZE")).isEqualTo(":" + (400 - own.size()));
+    }
+
+    @Test
+    void aGroupThatWentToANewMasterIsStillListedAndFlushedButNotCounted() throws IOException {
+        Set<String> all = write("k", 400);
+        assertThat(items(aware.call("KEYS *"))).hasSize(400);
+
+        cluster.leader(new GroupId(2), FakeCluster.OTHER);
+
+        assertThat(items(aware.call("KEYS *"))).containsExactlyInAnyOrderElementsOf(all);
+        assertThat(scan(aware, "", _ -> {})).containsExactlyInAnyOrderElementsOf(all);
+        assertThat(Integer.parseInt(aware.call("DBSIZE").substring(1))).isBetween(200, 399);
+        assertThat(aware.call("FLUSHALL")).isEqualTo("+OK");
+        assertThat(plain.call("DBSIZE")).isEqualTo(":0");
+    }
+
+    @Test
+    void aLeaderWithoutAPortIsCoveredByOneMaster() throws IOException {
+        write("k", 400);
+        cluster.otherClient("");
+        cluster.leader(new GroupId(2), FakeCluster.OTHER);
+
+        assertThat(items(aware.call("KEYS *"))).hasSize(400);
+        assertThat(aware.call("DBSIZE")).isEqualTo(":400");
     }
 
     @Test

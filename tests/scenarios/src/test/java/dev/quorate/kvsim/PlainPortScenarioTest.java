@@ -56,4 +56,12 @@ class PlainPortScenarioTest {
         }
         assertThat(faults).isEmpty();
     }
+
+    @Test
+    @Tag("full")
+    void commandsOnAllKeysLeaveNoGroupOutWhileMastersChange() {
+        assertThat(PlainPortScenario.STORE_MASTERS.count(1, 12))
+                .containsKeys(
+                        "RETURN", "NO_LEADERS", "NO_PORT", "listings", "exact listings", "flushes");
+    }
 }

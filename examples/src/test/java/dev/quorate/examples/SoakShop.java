@@ -44,8 +44,8 @@ public final class SoakShop {
 
     private SoakShop() {}
 
-    /// Takes the node's directory and address, the URL of the payment server, and the number of the
-    /// deployment.
+    /// Takes the node's directory and address, the URL of the payment server, the number of the
+    /// deployment, and the file for the size of the row cache.
     public static void main(String[] args) throws Exception {
         Path home = Path.of(args[0]);
         Entity<Account> accounts = accounts(Long.parseLong(args[3]));
@@ -62,6 +62,7 @@ public final class SoakShop {
                                                 .beside(store))
                                 .procedures(procedures(accounts))
                                 .start()) {
+            new SoakCacheSize(store).publishIn(Path.of(args[4]));
             node.register(Shop.tasks(PaymentServer.client(args[2])));
             var _ = node.ended().thenRun(stop::countDown);
             Runtime.getRuntime()

@@ -51,7 +51,7 @@ class SoakIT {
                                         classPath,
                                         "-proc:none",
                                         "-sourcepath",
-                                        "../examples/src/main/java",
+                                        "../examples/src/main/java:../examples/src/test/java",
                                         "../examples/src/test/java/dev/quorate/examples/SoakShop.java"))
                 .isZero();
         MachineNetwork.run(

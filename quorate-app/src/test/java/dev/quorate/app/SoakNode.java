@@ -129,7 +129,8 @@ final class SoakNode {
                                             home.toString(),
                                             host,
                                             SoakPayments.URL,
-                                            Integer.toString(deployment))
+                                            Integer.toString(deployment),
+                                            file("cache").toString())
                                     : List.of(
                                             Main.class.getName(),
                                             "start",
@@ -178,6 +179,11 @@ final class SoakNode {
         try (InputStream in = connection.getInputStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    /// The size of the row cache, as the shop last wrote it.
+    long rowCacheBytes() throws IOException {
+        return Long.parseLong(Files.readString(file("cache")));
     }
 
     void shiftClock(long seconds) throws IOException {

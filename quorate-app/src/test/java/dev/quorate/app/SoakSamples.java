@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -22,8 +23,11 @@ final class SoakSamples {
     /// Shorter runs end while caches still fill: that of index blocks takes 20 minutes.
     private static final Duration STEADY_RUN = Duration.ofHours(1);
 
+    private static final double CACHE_MIB_MAX = SoakNode.HEAP_MIB / 6.0;
+
     private static final Pattern USED_HEAP = Pattern.compile("Total +\\d+ +(\\d+)");
-    private static final String HEAP = "live heap, MiB";
+    private static final String HEAP = "live heap without the row cache, MiB";
+    private static final String CACHE = "row cache, MiB";
     private static final String RSS = "RSS, MiB";
     private static final String THREADS = "threads";
     private static final String FILES = "open files";
@@ -111,27 +115,29 @@ final class SoakSamples {
                 .start()
                 .waitFor();
         // a paused process may not answer
-        USED_HEAP
-                .matcher(Files.readString(histogram))
-                .results()
-                .forEach(total ->
-                        chart.add(
-                                HEAP,
-                                witness.toString(),
-                                seconds(),
-                                Long.parseLong(total.group(1)) / 1048576.0));
+        Matcher total = USED_HEAP.matcher(Files.readString(histogram));
+        if (total.find()) {
+            double cache = witness.rowCacheBytes() / 1048576.0;
+            double heap = Long.parseLong(total.group(1)) / 1048576.0;
+            chart.add(CACHE, witness.toString(), seconds(), cache);
+            chart.add(HEAP, witness.toString(), seconds(), heap - cache);
+        }
     }
 
     /// Compares the last quarter of the run with the second, between which a steady leak doubles.
+    /// The row cache fills with the data for most of an hour, so it is compared with its limit.
     void requireNoGrowth() {
-        for (String resource : List.of(HEAP, RSS, THREADS, FILES)) {
+        if (lastSeconds < STEADY_RUN.toSeconds()) {
+            return;
+        }
+        for (String resource : List.of(HEAP, CACHE, RSS, THREADS, FILES)) {
             List<Double> all = chart.values(resource, "node " + WITNESS);
-            if (lastSeconds >= STEADY_RUN.toSeconds()) {
-                double early = median(all.subList(all.size() / 4, all.size() / 2));
-                double late = median(all.subList(3 * all.size() / 4, all.size()));
-                SoakRun.print("%s: %.0f, then %.0f".formatted(resource, early, late));
-                assertThat(late).as(resource).isLessThan(1.4 * early);
-            }
+            double early = median(all.subList(all.size() / 4, all.size() / 2));
+            double late = median(all.subList(3 * all.size() / 4, all.size()));
+            SoakRun.print("%s: %.0f, then %.0f".formatted(resource, early, late));
+            assertThat(late)
+                    .as(resource)
+                    .isLessThan(resource.equals(CACHE) ? CACHE_MIB_MAX : 1.4 * early);
         }
     }
 

@@ -174,6 +174,11 @@ public final class SimCluster {
         return simulation().node(node).status(group);
     }
 
+    /// Whether a running node's machine is behind the applied index of its [#status].
+    public boolean hasGoneBack(NodeId node, GroupId group) {
+        return simulation().node(node).lanes().hasGoneBack(group);
+    }
+
     /// The machines in a node's storage; may be changed while the node is down.
     public Map<GroupId, StoredMachine> machines(NodeId node) {
         return simulation().node(node).machines();

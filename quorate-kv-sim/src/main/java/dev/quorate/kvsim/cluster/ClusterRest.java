@@ -76,6 +76,7 @@ public final class ClusterRest {
             for (NodeId node : hosts(group.id())) {
                 GroupStatus replica = cluster.status(node, group.id()).orElse(null);
                 if (replica == null
+                        || cluster.hasGoneBack(node, group.id())
                         || replica.term() != leader.term()
                         || replica.appliedIndex() != leader.last().index()) {
                     return group.id() + " lags on " + node;

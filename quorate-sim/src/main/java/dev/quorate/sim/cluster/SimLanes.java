@@ -172,6 +172,16 @@ public final class SimLanes {
         node.plan(0, this::kick);
     }
 
+    /// Whether the machine has lost changes, and the core does not know yet how many.
+    public boolean hasGoneBack(GroupId group) {
+        return factory.hasGoneBack(group);
+    }
+
+    /// The core takes the durable index of an opened machine.
+    void reportedOpen(GroupId group) {
+        factory.reportedOpen(group);
+    }
+
     /// Makes the group's state machine throw at its next command.
     public void poison(GroupId group) {
         factory.poison(group);

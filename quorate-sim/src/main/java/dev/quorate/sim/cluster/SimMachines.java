@@ -47,6 +47,7 @@ final class SimMachines implements StateMachineFactory {
     private final Map<GroupId, StoredMachine> stored;
     private final TreeSet<GroupId> poisoned = new TreeSet<>();
     private final TreeSet<GroupId> reopening = new TreeSet<>();
+    private final TreeSet<GroupId> goneBack = new TreeSet<>();
     private final List<HeldViews> registries = new ArrayList<>();
 
     /// @param stored the machines as the node's storage holds them; new ones are added
@@ -62,6 +63,14 @@ final class SimMachines implements StateMachineFactory {
 
     void reopenAtFlush(GroupId group) {
         reopening.add(group);
+    }
+
+    boolean hasGoneBack(GroupId group) {
+        return goneBack.contains(group);
+    }
+
+    void reportedOpen(GroupId group) {
+        goneBack.remove(group);
     }
 
     /// The views that this process holds, also of machines that it has closed.
@@ -212,6 +221,7 @@ final class SimMachines implements StateMachineFactory {
 
         private void loseUnflushed() {
             ended = true;
+            goneBack.add(group);
             stored.put(group, machine.crashed(node.random()));
         }
 

@@ -190,6 +190,7 @@ public final class ClusterInspector {
         long last = group.committed.lastIndex();
         return replica != null
                 && node.isUp()
+                && !node.lanes().hasGoneBack(group.group)
                 && (group.group.equals(GroupId.METADATA) || replica.applied >= last)
                 && replica.durable.lastIndex() >= last;
     }

@@ -48,9 +48,7 @@ final class NodeMailbox {
             ofPeers -= input instanceof NodeInput.Received ? 1 : 0;
             node.world().trace.input(node.world().nowNanos(), node.id(), input);
             invariants.input(node.id(), input);
-            if (input instanceof NodeInput.Opened opened) {
-                node.lanes().reportedOpen(opened.group());
-            }
+            node.lanes().delivered(input);
             machine.step(input);
             if (left > 0 && processPause.beginsInTurn(node.random())) {
                 return left;

@@ -177,9 +177,13 @@ public final class SimLanes {
         return factory.hasGoneBack(group);
     }
 
-    /// The core takes the durable index of an opened machine.
-    void reportedOpen(GroupId group) {
-        factory.reportedOpen(group);
+    /// Tells of an input that the core takes: from two of them it learns a machine's index.
+    void delivered(NodeInput input) {
+        if (input instanceof NodeInput.Opened opened) {
+            factory.indexReported(opened.group());
+        } else if (input instanceof NodeInput.Restored restored) {
+            factory.indexReported(restored.group());
+        }
     }
 
     /// Makes the group's state machine throw at its next command.

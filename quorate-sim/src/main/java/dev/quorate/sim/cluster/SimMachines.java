@@ -69,7 +69,7 @@ final class SimMachines implements StateMachineFactory {
         return goneBack.contains(group);
     }
 
-    void reportedOpen(GroupId group) {
+    void indexReported(GroupId group) {
         goneBack.remove(group);
     }
 

@@ -43,10 +43,13 @@ final class LogFeed {
     /// Where to continue with groups that are not watched now. Other groups are new.
     private final Map<GroupId, Long> positions = new TreeMap<>();
 
-    /// The first log time that counts, for groups that had no leader at the start.
+    /// The first log time that counts; 0 for groups that had a leader at the start.
     private final Map<GroupId, Long> firstMicros = new TreeMap<>();
 
     private @Nullable CompletableFuture<Void> ready;
+
+    /// The result for all further callers of [#start] while it is not ready.
+    private @Nullable CompletableFuture<EarlierChanges> joined;
 
     /// Number of the present start, so that events of earlier ones are recognized.
     private long run;
@@ -55,6 +58,12 @@ final class LogFeed {
     interface Receiver {
         void received(GroupId group, Change change);
     }
+
+    /// Divides a group's log into what was written before a call, and the rest.
+    ///
+    /// @param after the last index that is known to be earlier
+    /// @param sinceMicros the first log time that counts; 0 if the index is exact
+    private record Start(long after, long sinceMicros) {}
 
     /// @param query asks for what follows after an index
     /// @param lost called when something may have been missed, because this node was too slow
@@ -74,11 +83,13 @@ final class LogFeed {
 
     /// Starts, unless it runs already.
     ///
-    /// @return completes when nothing written from then on will be missed
-    synchronized CompletableFuture<Void> start() {
+    /// @return completes when nothing written from then on will be missed, with what the caller
+    ///   must leave out because an earlier call began this start
+    synchronized CompletableFuture<EarlierChanges> start() {
         CompletableFuture<Void> starting = ready;
         if (starting == null) {
             run++;
+            joined = null;
             List<CompletableFuture<Void>> groups = new ArrayList<>();
             positions.clear();
             firstMicros.clear();
@@ -86,8 +97,28 @@ final class LogFeed {
             starting = CompletableFuture.allOf(groups.toArray(CompletableFuture[]::new));
             ready = starting;
             followView(run);
+        } else if (!starting.isDone()) {
+            // the feed's positions may be from before this call
+            if (joined == null) {
+                joined = starting.thenCompose(_ -> findEarlierChanges());
+            }
+            return joined;
         }
-        return starting;
+        return starting.thenApply(_ -> EarlierChanges.NONE);
+    }
+
+    private CompletableFuture<EarlierChanges> findEarlierChanges() {
+        Map<GroupId, CompletableFuture<Start>> starts = new TreeMap<>();
+        GroupLog.all(cluster).forEach(group -> starts.put(group, findStart(group)));
+        EarlierChanges earlier =
+                (group, change) -> {
+                    CompletableFuture<Start> start = starts.get(group);
+                    return start != null
+                            && (change.index() <= start.join().after()
+                                    || isEarlier(change, start.join().sinceMicros()));
+                };
+        return CompletableFuture.allOf(starts.values().toArray(CompletableFuture[]::new))
+                .thenApply(_ -> earlier);
     }
 
     synchronized void stop() {
@@ -109,38 +140,40 @@ final class LogFeed {
 
     /// Follows a group from its present position.
     private CompletableFuture<Void> begin(long started, GroupId group) {
+        return findStart(group)
+                .thenAccept(start -> {
+                    synchronized (this) {
+                        if (run == started) {
+                            firstMicros.put(group, start.sinceMicros());
+                            follow(started, group, start.after());
+                        }
+                    }
+                });
+    }
+
+    private CompletableFuture<Start> findStart(GroupId group) {
         long calledNanos = cluster.scheduler().nanos();
         return position(group, ReadLevel.LOCAL, Reach.HERE)
                 .thenCompose(own ->
                         position(group, ReadLevel.LINEARIZABLE, Reach.FORWARD)
-                                .thenCompose(index -> {
-                                    if (index < 0) {
-                                        return beginByTime(
-                                                started, group, Math.max(own, 0), calledNanos);
-                                    }
-                                    follow(started, group, index);
-                                    return CompletableFuture.completedFuture(null);
-                                }));
+                                .thenCompose(index ->
+                                        index < 0
+                                                ? findStartByTime(Math.max(own, 0), calledNanos)
+                                                : CompletableFuture.completedFuture(
+                                                        new Start(index, 0))));
     }
 
-    /// Follows a group without a leader from the position of this node's replica, or else from its
+    /// A group without a leader starts at the position of this node's replica, or else at its
     /// beginning. What was written before the call is left out by its time, and the leader's clock
     /// may be ahead or behind. So the first time is the allowed skew away from both ends of a wait.
-    private CompletableFuture<Void> beginByTime(
-            long started, GroupId group, long after, long calledNanos) {
+    private CompletableFuture<Start> findStartByTime(long after, long calledNanos) {
         CompletableFuture<Void> waited = new CompletableFuture<>();
         cluster.scheduler()
                 .after(
                         Math.max(0, calledNanos + SKEW_WAIT_NANOS - cluster.scheduler().nanos()),
                         () -> waited.complete(null));
-        return waited.thenRun(() -> {
-            synchronized (this) {
-                if (run == started) {
-                    firstMicros.put(group, cluster.clusterMicros() - CLOCK_SKEW_MICROS_MAX);
-                    follow(started, group, after);
-                }
-            }
-        });
+        return waited.thenApply(
+                _ -> new Start(after, cluster.clusterMicros() - CLOCK_SKEW_MICROS_MAX));
     }
 
     /// Whether a change was written before the start. Placeholders have no time. A first time in

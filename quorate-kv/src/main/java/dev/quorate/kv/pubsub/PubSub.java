@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Subscriptions of the clients of this node, and the delivery of messages to them.
@@ -123,11 +124,12 @@ public final class PubSub {
             lossesBefore = losses;
             eventLossesBefore = eventLosses;
         }
-        CompletableFuture<Void> ready = messages.start();
+        CompletableFuture<EarlierChanges> ready = messages.start();
         if (notifies()) {
-            ready = CompletableFuture.allOf(ready, keyChanges.start());
+            ready = ready.thenCombine(keyChanges.start(), EarlierChanges::plus);
         }
-        return ready.handle((_, _) -> {
+        return ready.handle((earlier, failure) -> {
+            client.leaveOut(failure == null ? earlier : EarlierChanges.NONE);
             add(client, topic, names, lossesBefore, eventLossesBefore);
             return null;
         });
@@ -254,7 +256,11 @@ public final class PubSub {
         if (PublishedMessage.isPlaceholder(message)) {
             lost(topic, change.key());
         } else {
-            deliver(topic, change.key(), PublishedMessage.of(message).content(), true);
+            deliver(
+                    topic,
+                    change.key(),
+                    PublishedMessage.of(message).content(),
+                    client -> client.wants(group, change));
         }
     }
 
@@ -264,30 +270,31 @@ public final class PubSub {
 
     /// Sends a message of this node to its subscribers on the plain port, without a log entry.
     public synchronized void announce(Bytes channel, Bytes content, boolean toPatterns) {
-        deliverByName(Topic.CHANNEL, channel, content, /* isHere= */ false);
+        deliverByName(Topic.CHANNEL, channel, content, Subscriber::hasAllKeys);
         if (toPatterns) {
-            deliverByPattern(channel, content, /* isHere= */ false);
+            deliverByPattern(channel, content, Subscriber::hasAllKeys);
         }
     }
 
-    /// @param isHere whether to include subscribers that want only what this node leads
-    private synchronized void deliver(Topic topic, Bytes channel, Bytes content, boolean isHere) {
-        deliverByName(topic, channel, content, isHere);
+    private synchronized void deliver(
+            Topic topic, Bytes channel, Bytes content, Predicate<Subscriber> isFor) {
+        deliverByName(topic, channel, content, isFor);
         if (topic == Topic.CHANNEL) {
-            deliverByPattern(channel, content, isHere);
+            deliverByPattern(channel, content, isFor);
         }
     }
 
-    private void deliverByName(Topic topic, Bytes channel, Bytes content, boolean isHere) {
+    private void deliverByName(
+            Topic topic, Bytes channel, Bytes content, Predicate<Subscriber> isFor) {
         List<Reply> message =
                 List.of(
                         Reply.text(topic.message()),
                         new Reply.Bulk(channel),
                         new Reply.Bulk(content));
-        send(of(topic).getOrDefault(channel, Set.of()), message, isHere);
+        send(of(topic).getOrDefault(channel, Set.of()), message, isFor);
     }
 
-    private void deliverByPattern(Bytes channel, Bytes content, boolean isHere) {
+    private void deliverByPattern(Bytes channel, Bytes content, Predicate<Subscriber> isFor) {
         for (Map.Entry<Bytes, Set<Subscriber>> pattern : of(Topic.PATTERN).entrySet()) {
             if (new Glob(pattern.getKey()).matches(channel)) {
                 send(
@@ -297,15 +304,15 @@ public final class PubSub {
                                 new Reply.Bulk(pattern.getKey()),
                                 new Reply.Bulk(channel),
                                 new Reply.Bulk(content)),
-                        isHere);
+                        isFor);
             }
         }
     }
 
     private static void send(
-            Collection<Subscriber> receivers, List<Reply> message, boolean isHere) {
+            Collection<Subscriber> receivers, List<Reply> message, Predicate<Subscriber> isFor) {
         for (Subscriber receiver : receivers) {
-            if (isHere || receiver.hasAllKeys()) {
+            if (isFor.test(receiver)) {
                 receiver.send(message);
             }
         }
@@ -318,8 +325,9 @@ public final class PubSub {
         }
         ClusterView.Group present = cluster.view().group(group);
         boolean isHere = present != null && cluster.view().self().equals(present.leader());
-        wanted.visit(
-                change, (channel, content) -> deliver(Topic.CHANNEL, channel, content, isHere));
+        Predicate<Subscriber> isFor =
+                client -> (isHere || client.hasAllKeys()) && client.wants(group, change);
+        wanted.visit(change, (channel, content) -> deliver(Topic.CHANNEL, channel, content, isFor));
     }
 
     private synchronized boolean notifies() {
@@ -342,7 +350,7 @@ public final class PubSub {
                     joining > 0 || subscribers.values().stream().anyMatch(all -> !all.isEmpty());
         }
         return hasSubscribers && notifies()
-                ? keyChanges.start()
+                ? keyChanges.start().thenAccept(_ -> {})
                 : CompletableFuture.completedFuture(null);
     }
 

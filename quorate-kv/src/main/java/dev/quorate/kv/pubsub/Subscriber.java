@@ -4,8 +4,10 @@ import dev.quorate.listener.request.AccessRules;
 import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.listener.request.RefusedException;
 import dev.quorate.listener.resp.Reply;
+import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.GroupId;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +30,7 @@ public final class Subscriber {
     private final Queue<List<Reply>> unsent = new ConcurrentLinkedQueue<>();
     private final Map<Topic, CommandSpec> commands = new ConcurrentHashMap<>();
     private final boolean hasAllKeys;
+    private volatile EarlierChanges earlier = EarlierChanges.NONE;
     private volatile int subscriptions;
     private volatile String failure = "";
     private volatile boolean closed;
@@ -44,6 +47,17 @@ public final class Subscriber {
 
     boolean hasAllKeys() {
         return hasAllKeys;
+    }
+
+    /// Leaves out what was written before a new subscription, unless an older one needs it.
+    void leaveOut(EarlierChanges changes) {
+        if (subscriptions == 0) {
+            earlier = changes;
+        }
+    }
+
+    boolean wants(GroupId group, Change change) {
+        return !earlier.contains(group, change);
     }
 
     /// Sets what is called, on any thread, when there is something to send.

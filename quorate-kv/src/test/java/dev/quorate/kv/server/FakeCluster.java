@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -69,6 +70,7 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
     private final AtomicInteger cancelled = new AtomicInteger();
     private final AtomicBoolean failing = new AtomicBoolean();
     private final Queue<FakeRun> runs = new ConcurrentLinkedQueue<>();
+    private final Map<ReadLevel, CompletableFuture<Void>> replyDelays = new ConcurrentHashMap<>();
     private volatile boolean failsCommits;
     private boolean holding;
     private long index;
@@ -250,18 +252,23 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
                 || (failsLocalReads && reach == Reach.HERE)) {
             return CompletableFuture.completedFuture(late);
         }
-        return run(
-                        reach,
-                        () ->
-                                machine(vshard)
-                                        .query(
-                                                query,
-                                                new StateMachine.QueryContext(
-                                                        index,
-                                                        nowMicros,
-                                                        nowMicros,
-                                                        Long.MAX_VALUE)))
-                .completeOnTimeout(late, deadline.toNanos(), TimeUnit.NANOSECONDS);
+        CompletableFuture<Outcome> read =
+                run(reach, () -> query(vshard, query))
+                        .completeOnTimeout(late, deadline.toNanos(), TimeUnit.NANOSECONDS);
+        CompletableFuture<Void> delay = replyDelays.get(level);
+        return delay == null ? read : delay.thenCompose(_ -> read);
+    }
+
+    private Bytes query(VShardId vshard, Bytes query) {
+        return machine(vshard)
+                .query(
+                        query,
+                        new StateMachine.QueryContext(index, nowMicros, nowMicros, Long.MAX_VALUE));
+    }
+
+    /// Executes the reads of a level at once, but replies only when the result is completed.
+    public CompletableFuture<Void> delayReplies(ReadLevel level) {
+        return replyDelays.computeIfAbsent(level, _ -> new CompletableFuture<>());
     }
 
     private synchronized CompletableFuture<Outcome> run(Reach reach, Supplier<Bytes> work) {

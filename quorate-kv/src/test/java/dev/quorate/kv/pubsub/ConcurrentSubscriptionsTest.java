@@ -99,6 +99,53 @@ class ConcurrentSubscriptionsTest {
     }
 
     @Test
+    void withoutAPositionTheSecondSubscriberLeavesOutMessagesByTheirTime() throws Exception {
+        cluster.failsLinearizableReads = true;
+        cluster.setClock(Duration.ofHours(-1));
+        CompletableFuture<Void> positions = cluster.delayReplies(ReadLevel.LOCAL);
+        Receiver first = new Receiver();
+        Receiver second = new Receiver();
+
+        // the earlier message is after the first subscriber's time, and before the second one's
+        CompletableFuture<Void> firstConfirmed =
+                first.subscribe(Topic.CHANNEL, "a")
+                        .thenRun(() -> cluster.setClock(Duration.ofHours(1)));
+        executeReads();
+        writer.call("PUBLISH a earlier");
+        CompletableFuture<Void> secondConfirmed = second.subscribe(Topic.CHANNEL, "a");
+        cluster.failsLocalReads = true;
+        positions.complete(null);
+        CompletableFuture.allOf(firstConfirmed, secondConfirmed).join();
+        cluster.failsLocalReads = false;
+        cluster.tickAfter(Duration.ofHours(2));
+        writer.call("PUBLISH a later");
+        changes.complete(null);
+
+        assertThat(first.next()).isEqualTo(bulk("earlier"));
+        assertThat(second.next()).isEqualTo(bulk("later"));
+    }
+
+    @Test
+    void aSubscriberGetsNoEarlierEventsWhileEventsAreBeingEnabled() throws Exception {
+        Receiver first = new Receiver();
+        Receiver second = new Receiver();
+        first.subscribe(Topic.CHANNEL, EVENTS).join();
+
+        CompletableFuture<Void> positions = cluster.delayReplies(ReadLevel.LINEARIZABLE);
+        CompletableFuture<Void> enabled = enableEvents();
+        executeReads();
+        writer.call("SET {k}earlier 1");
+        CompletableFuture<Void> confirmed = second.subscribe(Topic.CHANNEL, EVENTS);
+        positions.complete(null);
+        CompletableFuture.allOf(enabled, confirmed).join();
+        writer.call("SET {k}later 1");
+        changes.complete(null);
+
+        assertThat(first.next()).isEqualTo(bulk("{k}earlier"));
+        assertThat(second.next()).isEqualTo(bulk("{k}later"));
+    }
+
+    @Test
     void anOlderSubscriptionOfTheSameClientLosesNothing() throws Exception {
         Receiver receiver = new Receiver();
         receiver.subscribe(Topic.CHANNEL, "a").join();

@@ -1,6 +1,7 @@
 package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -34,6 +35,8 @@ class FullDiskIT {
     private static final int WRITERS = 6;
     private static final int WRITES = 200;
     private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final String LITTLE_SPACE =
+            "Node 1 has 0\\.\\d GB of free|node 1 is full: \\d{1,3} MB are free";
 
     @TempDir private Path directory;
 
@@ -92,11 +95,16 @@ class FullDiskIT {
             if (small == null) {
                 fillQuota(ballast);
             } else {
-                // the state is compressed and needs little space
-                fill(ballast, full == Full.STATE ? 0 : FREE_MIB);
+                fill(ballast);
             }
             try (Writers writers = new Writers(jedis, "full", WRITERS, VALUE_BYTES)) {
                 // when the disk of node 1 becomes full
+                if (full == Full.STATE) {
+                    // The state is compressed and needs little space. A follower without any space
+                    // takes no entries, so it must have some to flush before the space ends.
+                    writers.awaitMore(WRITERS);
+                    fillRest(ballast);
+                }
                 await("node 1 reports that its disk is full")
                         .atMost(LIMIT)
                         .ignoreExceptions()
@@ -109,6 +117,14 @@ class FullDiskIT {
                 print(
                         "disk full after %d writes; %d more were acknowledged meanwhile"
                                 .formatted(before, writers.acknowledged() - before));
+
+                // and `health` has the free space of the full file system
+                if (small != null) {
+                    await().atMost(Duration.ofMinutes(1))
+                            .untilAsserted(() ->
+                                    assertThat(fleet.run(2, "health").out())
+                                            .containsPattern(LITTLE_SPACE));
+                }
 
                 // and when there is space again, the node is ready and all groups accept writes
                 Files.delete(ballast);
@@ -157,8 +173,8 @@ class FullDiskIT {
     }
 
     /// Fills a file system except for some MiB.
-    private static void fill(Path file, long freeMib) throws IOException {
-        long free = Files.getFileStore(file.getParent()).getUsableSpace() - (freeMib << 20);
+    private static void fill(Path file) throws IOException {
+        long free = Files.getFileStore(file.getParent()).getUsableSpace() - (FREE_MIB << 20);
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             ByteBuffer block = ByteBuffer.allocate(1 << 20);
@@ -166,6 +182,19 @@ class FullDiskIT {
                 int next = (int) Math.min(block.capacity(), free - written);
                 written += channel.write(block.clear().limit(next));
             }
+        }
+    }
+
+    /// Takes all remaining space, while the node writes, too.
+    private static void fillRest(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.APPEND)) {
+            ByteBuffer block = ByteBuffer.allocate(1 << 20);
+            assertThatIOException()
+                    .isThrownBy(() -> {
+                        while (true) {
+                            channel.write(block.clear());
+                        }
+                    });
         }
     }
 

@@ -291,13 +291,7 @@ final class NodeStart {
     /// Starts to measure the file systems of the journal and of the store's usual place.
     DiskWatcher watchDisk(ReserveUser machines, Mailbox mailbox) {
         return new DiskWatcher(
-                List.of(
-                        directory.journal(),
-                        config.directory(),
-                        config.directory().resolve("data")),
-                config::diskReserveBytes,
-                machines,
-                mailbox::post);
+                directory.volumes(), config::diskReserveBytes, machines, mailbox::post);
     }
 
     ServiceMeter serviceMeter() {

@@ -2,6 +2,7 @@ package dev.quorate.admin.doctor;
 
 import dev.quorate.admin.doctor.Examination.DiskResult;
 import dev.quorate.admin.files.FileErrors;
+import dev.quorate.node.directory.NodeDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -59,7 +60,9 @@ final class DiskProbe {
     private DiskResult measure() {
         long freeBytes = -1;
         try {
-            freeBytes = Files.getFileStore(directory).getUsableSpace();
+            freeBytes =
+                    Files.getFileStore(new NodeDirectory(directory).fullestVolume())
+                            .getUsableSpace();
             List<Long> micros = write(Files.createTempFile(directory, "doctor-", ".tmp"));
             return new DiskResult(
                     PathProbes.median(micros), Collections.max(micros), freeBytes, "");

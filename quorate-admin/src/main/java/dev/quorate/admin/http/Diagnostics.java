@@ -4,6 +4,7 @@ import dev.quorate.admin.files.FileTree;
 import dev.quorate.admin.http.DiagnosticsDocument.RunningProcess;
 import dev.quorate.admin.http.DiagnosticsDocument.Setting;
 import dev.quorate.admin.http.DiagnosticsDocument.StoredFile;
+import dev.quorate.admin.metrics.DiskUsage;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import java.io.IOException;
@@ -71,7 +72,7 @@ public final class Diagnostics {
                 threads,
                 settings(directory),
                 files(directory),
-                directory.toFile().getUsableSpace(),
+                DiskUsage.freeBytes(directory),
                 log(directory.resolve("node.log")));
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param threads stack of each thread
 /// @param settings all settings that its configuration file, environment or defaults define
 /// @param files the files in its directory, as far as there are not too many
-/// @param freeBytes usable space of the file system
+/// @param freeBytes usable space of the fullest file system
 /// @param log the latest lines of its log
 public record DiagnosticsDocument(
         long node,

@@ -11,7 +11,7 @@ import java.util.List;
 /// Size of a node's files, and the free space beside them. In bytes.
 ///
 /// @param parts by directory, in a fixed order
-/// @param freeBytes usable space of the file system; 0 if it cannot be read
+/// @param freeBytes usable space of the fullest file system; 0 if it cannot be read
 public record DiskUsage(List<Part> parts, long freeBytes) {
     /// The files in one of the node's directories.
     record Part(String name, long bytes) {}
@@ -40,10 +40,11 @@ public record DiskUsage(List<Part> parts, long freeBytes) {
                 .sum();
     }
 
-    /// Usable space of the file system with a directory; 0 if it cannot be read.
+    /// Usable space of the fullest file system of a node's directory; 0 if it cannot be read.
     public static long freeBytes(Path directory) {
         try {
-            return Files.getFileStore(directory).getUsableSpace();
+            return Files.getFileStore(new NodeDirectory(directory).fullestVolume())
+                    .getUsableSpace();
         } catch (IOException unknown) {
             return 0;
         }

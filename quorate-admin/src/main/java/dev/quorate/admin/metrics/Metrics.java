@@ -183,7 +183,7 @@ public final class Metrics {
                                             .map(part -> Sample.of(part.bytes(), part.name()))),
                     gauge(
                             "quorate_disk_free_bytes",
-                            "Free space of the file system with the node's directory.",
+                            "Free space of the node's fullest file system.",
                             from -> from.disk().freeBytes()),
                     labelled(
                             "quorate_archive_lag_seconds",

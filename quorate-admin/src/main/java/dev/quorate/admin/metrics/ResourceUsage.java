@@ -1,6 +1,7 @@
 package dev.quorate.admin.metrics;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.health.HostFacts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,7 +41,7 @@ public final class ResourceUsage {
 
     /// The present usage; reads files.
     public HostFacts.Resources resources(Path directory) {
-        long diskBytes = directory.toFile().getTotalSpace();
+        long diskBytes = new NodeDirectory(directory).fullestVolume().toFile().getTotalSpace();
         return new HostFacts.Resources(
                 diskBytes == 0 ? -1 : diskBytes,
                 cpuPercent(),

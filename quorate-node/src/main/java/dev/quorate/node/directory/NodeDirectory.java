@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -168,6 +169,19 @@ public final class NodeDirectory {
     /// Directory for state machines with files.
     public Path data() {
         return root.resolve("data");
+    }
+
+    /// The directories whose free space counts. Each may be on a file system of its own.
+    public List<Path> volumes() {
+        return List.of(root, journal(), data());
+    }
+
+    /// The one of the [#volumes] with the least free space.
+    public Path fullestVolume() {
+        return volumes().stream()
+                .filter(Files::exists)
+                .min(Comparator.comparingLong(volume -> volume.toFile().getUsableSpace()))
+                .orElse(root);
     }
 
     /// Directory for the indexes of entities, which the node rebuilds if they are missing.

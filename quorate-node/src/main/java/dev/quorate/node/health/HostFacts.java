@@ -28,7 +28,7 @@ public record HostFacts(
     /// What the node's process uses, and what its machine or container has. A number is -1 if it is
     /// not known.
     ///
-    /// @param diskBytes size of the file system with the node's directory
+    /// @param diskBytes size of the node's fullest file system
     /// @param cpuPercent recent CPU time of the process; 100 is one processor
     /// @param residentBytes memory of the process
     public record Resources(

@@ -48,7 +48,7 @@ pack() { # NAME MODULE...: compiles those of the modules that the release has in
         -cp "$classpath" -d "$classes" "@$work/sources" >&2
     "$jdk/bin/jar" --create --no-compress --file "$partial/$name.jar" -C "$classes" .
 }
-pack program quorate-{messages,client,core,storage,transport,node,listener,rows,lua,kv,entities,admin,s3,sim,kv-sim,query,app}
+pack program quorate-{messages,client,core,storage,transport,node,listener,rows,lua,kv,entities,admin,s3,sim,kv-sim,query,indexes,app}
 pack examples examples
 "$jdk/bin/jar" --create --no-manifest --file "$partial/examples.zip" -C "$work/examples/src/main/java" .
 # a rename, so that an interrupted build is never reused

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.quorate.client.QuorateClient;
+import dev.quorate.indexes.EntityTable;
 import dev.quorate.kvsim.EntitySimulation;
 import dev.quorate.metadata.MetadataApplier;
 import dev.quorate.sim.ServiceSimulation;
@@ -184,6 +185,9 @@ class ReleasedApiIT {
                 assertThat(promised)
                         .contains(QuorateClient.class.getName(), EntitySimulation.class.getName());
             }
+            if (version.compareTo(ReleasedVersion.FIFTH) >= 0) {
+                assertThat(promised).contains(EntityTable.class.getName());
+            }
             return promised;
         }
     }
@@ -192,7 +196,11 @@ class ReleasedApiIT {
     private static List<Path> currentJars() throws Exception {
         List<Path> jars = new ArrayList<>(ReleasedProgram.currentJars());
         for (Class<?> one :
-                List.of(ServiceSimulation.class, EntitySimulation.class, Relation.class)) {
+                List.of(
+                        ServiceSimulation.class,
+                        EntitySimulation.class,
+                        Relation.class,
+                        EntityTable.class)) {
             jars.add(Path.of(one.getProtectionDomain().getCodeSource().getLocation().toURI()));
         }
         jars.addAll(ReleasedProgram.otherLibraries());

@@ -8,7 +8,8 @@ enum ReleasedVersion {
     FIRST("2184bf9", ClusterVersion.V1),
     SECOND("24ff7e1", ClusterVersion.V3),
     THIRD("acc500d9", ClusterVersion.V4),
-    FOURTH("9b7c3332", ClusterVersion.V5);
+    FOURTH("9b7c3332", ClusterVersion.V5),
+    FIFTH("07d06c34", ClusterVersion.V6);
 
     private final String commit;
     private final int clusterVersion;

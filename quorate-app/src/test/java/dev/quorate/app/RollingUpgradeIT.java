@@ -140,7 +140,7 @@ class RollingUpgradeIT {
                             "catalog has format "
                                     + ClusterVersion.LATEST
                                     + "; this build reads format 1";
-                    case SECOND, THIRD, FOURTH ->
+                    case SECOND, THIRD, FOURTH, FIFTH ->
                             "the cluster was upgraded to " + ClusterVersion.LATEST;
                 };
         assertThat(fleet.lastOutput(3)).contains(refusal);

@@ -24,8 +24,11 @@ public final class ClusterVersion {
     /// The version of release 0.3.0. [ClusterFeature] lists what it enables.
     public static final int V6 = 6;
 
+    /// The version of release 0.4.0.
+    public static final int V7 = 7;
+
     /// The newest version that this build supports.
-    public static final int LATEST = V6;
+    public static final int LATEST = V7;
 
     private ClusterVersion() {}
 }

@@ -418,7 +418,7 @@ public enum Scenario {
         /// one.
         int build(int oldest) {
             return variant.isHarsh() && seed % 5 == 0
-                    ? new Prng(seed ^ 0xB01DL).nextInt(oldest, ClusterVersion.LATEST)
+                    ? new Prng(seed ^ 0xB01DL).nextInt(oldest, variant.previousVersion() + 1)
                     : ClusterVersion.LATEST;
         }
 
@@ -429,8 +429,8 @@ public enum Scenario {
             }
             Prng own = new Prng(seed ^ 0xB01DL);
             return own.nextBoolean()
-                    ? ClusterVersion.LATEST - 1
-                    : own.nextInt(oldest, ClusterVersion.LATEST - 1);
+                    ? variant.previousVersion()
+                    : own.nextInt(oldest, variant.previousVersion());
         }
 
         /// The faults that have occurred so far.

@@ -23,7 +23,12 @@ class SemanticsGoldenTest {
         return IntStream.rangeClosed(ClusterVersion.V3, ClusterVersion.LATEST);
     }
 
+    /// A version that changes no command has no file, and must match that of its predecessor.
     private static Path file(int version) {
+        return Files.exists(ownFile(version)) ? ownFile(version) : file(version - 1);
+    }
+
+    private static Path ownFile(int version) {
         return Path.of("src/test/resources/semantics-v" + version + ".txt");
     }
 
@@ -46,7 +51,7 @@ class SemanticsGoldenTest {
             }
         }
         if (version == ClusterVersion.LATEST && Boolean.getBoolean("golden.rewrite")) {
-            Files.writeString(file(version), actual);
+            Files.writeString(ownFile(version), actual);
         }
 
         assertThat(pinned(actual.toString(), version))

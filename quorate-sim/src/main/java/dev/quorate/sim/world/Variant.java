@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.SimConfig;
+import dev.quorate.types.ClusterVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ public record Variant(
         int edition) {
     /// The present edition of the simulator. A change that gives most seeds another run begins a
     /// new one, and recorded seeds name theirs, as in `0x2a@1`.
-    public static final int EDITION = 2;
+    public static final int EDITION = 3;
 
     /// The run as drawn from the seed.
     public static final Variant AS_DRAWN =
@@ -93,6 +94,12 @@ public record Variant(
     /// that aim at steps, and clients that repeat and abandon calls.
     public boolean isHarsh() {
         return edition >= 2;
+    }
+
+    /// The newest cluster version from which a run may upgrade. Earlier editions keep theirs, so
+    /// that a new version does not change what their seeds draw.
+    public int previousVersion() {
+        return edition < 3 ? ClusterVersion.V5 : ClusterVersion.V6;
     }
 
     /// Reduces the size of a run.

@@ -3,18 +3,13 @@ package dev.quorate.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
-import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.TransactionClient;
-import dev.quorate.node.call.Outcomes;
 import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.types.KeySlot;
 import java.io.IOException;
@@ -22,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -56,36 +52,24 @@ class SlotTransactionTest {
         return node.entity(PURSE, key).withDeadline(LIMIT).ask(new Fill(0));
     }
 
-    private static long logIndexOf(String key) {
-        EntityRequest locate = new EntityRequest.Locate("purse", key);
-        return Outcomes.applied(
-                        node.shards()
-                                .ask(
-                                        KeySlot.vshardOfSlot(locate.slot()),
-                                        locate.encode(),
-                                        ReadLevel.LINEARIZABLE,
-                                        LIMIT,
-                                        NodeInput.Reach.FORWARD)
-                                .join())
-                .at()
-                .index();
-    }
-
-    /// Repeated, because a tick may take an entry, and a cold body counts as slow.
+    /// Only an effect's body runs on a lane. `CostBudgetTest` counts its entry.
     @Test
-    void itTakesOneEntryAndCountsAsATransaction() {
-        await().atMost(LIMIT)
-                .until(() -> {
-                    long before = logIndexOf("{one}a");
-                    var _ =
-                            transactions.transact(
-                                    List.of("{one}a", "{one}b"),
-                                    tx ->
-                                            tx.ask(PURSE, "{one}a", new Fill(-1))
-                                                    + tx.ask(PURSE, "{one}b", new Fill(1)));
-                    return logIndexOf("{one}a") == before + 1;
-                });
-        assertThat(balance("{one}b")).isPositive().isEqualTo(-balance("{one}a"));
+    void itRunsOnceOnTheLaneAndCountsAsATransaction() {
+        assertThat(balance("{one}a")).isZero();
+        List<String> threads = new CopyOnWriteArrayList<>();
+
+        long sum =
+                transactions.transact(
+                        List.of("{one}a", "{one}b"),
+                        tx -> {
+                            threads.add(Thread.currentThread().getName());
+                            return tx.ask(PURSE, "{one}a", new Fill(-1))
+                                    + tx.ask(PURSE, "{one}b", new Fill(1));
+                        });
+
+        assertThat(sum).isZero();
+        assertThat(threads).singleElement().asString().contains("apply");
+        assertThat(balance("{one}b")).isOne();
         assertThat(node.transactionStatus().counts())
                 .containsKey(TransactionStatus.Event.COMMITTED);
     }

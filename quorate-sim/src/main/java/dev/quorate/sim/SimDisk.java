@@ -67,6 +67,7 @@ public final class SimDisk implements Disk {
     private boolean ignoresForces;
     private long forces;
     private long writtenBytes;
+    private long preallocatedBytes;
 
     /// @param random decides what a crash keeps
     /// @param capacityBytes space for files; more throw [DiskFull]
@@ -102,6 +103,7 @@ public final class SimDisk implements Disk {
             throw new DiskFull("no room for " + file + " of " + bytes + " bytes");
         }
         Inode inode = new Inode(Math.toIntExact(bytes));
+        preallocatedBytes += bytes;
         change(new NameChange(null, file, inode));
     }
 
@@ -266,6 +268,13 @@ public final class SimDisk implements Disk {
     /// Number of bytes written so far.
     public long writtenBytes() {
         return writtenBytes;
+    }
+
+    /// Heap that it has allocated for new files so far, and that a real disk would not need.
+    ///
+    /// @hidden
+    public long allocatedBytes() {
+        return 2 * preallocatedBytes;
     }
 
     /// Total size of all files, in bytes.

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// A process with the production core of a client, and with clocks of its own that may be wrong.
 public final class SimClient implements ClientNetwork {
@@ -44,6 +45,12 @@ public final class SimClient implements ClientNetwork {
     ClientObserver.State state = ClientObserver.State.SUSPENDED;
 
     public SimClient(ClientPorts ports, String name, long sessionMillis) {
+        this(ports, name, sessionMillis, ports::addresses);
+    }
+
+    /// A client that is configured with these addresses.
+    public SimClient(
+            ClientPorts ports, String name, long sessionMillis, Supplier<List<String>> addresses) {
         this.ports = ports;
         this.name = name;
         cluster = ports.program.cluster;
@@ -55,7 +62,7 @@ public final class SimClient implements ClientNetwork {
         wallOffsetMillis = random.nextBoolean() ? 0 : random.nextLong(-YEAR_MILLIS, YEAR_MILLIS);
         core =
                 new ClientCore(
-                        new ClientSettings(ports.addresses(), List.of(), sessionMillis),
+                        new ClientSettings(addresses.get(), List.of(), sessionMillis),
                         this,
                         random.fork(),
                         now(),
@@ -79,7 +86,7 @@ public final class SimClient implements ClientNetwork {
     }
 
     /// Steps the core, at once unless the process is paused.
-    void step(Consumer<ClientCore> input) {
+    public void step(Consumer<ClientCore> input) {
         if (isDead) {
             return;
         }
@@ -103,7 +110,7 @@ public final class SimClient implements ClientNetwork {
     }
 
     /// Steps the core after the present step, as a thread of the application does.
-    void later(long delayNanos, Consumer<ClientCore> input) {
+    public void later(long delayNanos, Consumer<ClientCore> input) {
         cluster.after(delayNanos, () -> step(input));
     }
 

@@ -25,6 +25,10 @@ public final class ClientPorts {
     public final SimProgram program;
     final Procedures procedures;
     public ResultLimits results = ResultLimits.NONE;
+
+    /// On cluster ports, clients learn the leaders and call them. Plain ports forward.
+    public ListenerRole role = ListenerRole.PLAIN;
+
     private final TreeMap<NodeId, Listening> listening = new TreeMap<>();
     private final List<SimSocket> sockets = new ArrayList<>();
 
@@ -62,7 +66,9 @@ public final class ClientPorts {
     void listen(StoreProcess process, StateMachineFactory machines) {
         program.cluster.useClusterTime(process.id, process.node);
         process.node.startRemote(machines, procedures, results);
-        ListenerOptions options = RespChannel.options(ListenerRole.PLAIN);
+        ListenerOptions options =
+                RespChannel.options(
+                        role, role == ListenerRole.PLAIN ? 1 : (int) process.id.value());
         // a node with services has no store
         listening.put(
                 process.id,
@@ -74,7 +80,9 @@ public final class ClientPorts {
                                         options,
                                         new ClientRegistry(process.node, options),
                                         options.listeners().getFirst())
-                                : process.listen(ListenerRole.PLAIN)));
+                                : role == ListenerRole.PLAIN
+                                        ? process.listen(role)
+                                        : RespChannel.listener(process.node, options)));
     }
 
     /// A new connection; null if the node does not listen.
@@ -85,7 +93,8 @@ public final class ClientPorts {
         Listening node =
                 address.equals(BALANCER)
                         ? program.random.pick(List.copyOf(listening.values()))
-                        : listening.get(new NodeId(Long.parseLong(address.replace(":1", ""))));
+                        : listening.get(
+                                new NodeId(Long.parseLong(address.replaceFirst("node:|:1$", ""))));
         if (node == null) {
             return null;
         }

@@ -18,6 +18,9 @@ public final class SimEngine implements Engine {
     /// How many scans its views have begun.
     public long viewScans;
 
+    /// How many rows it has stored or removed.
+    public long rowsWritten;
+
     private final TreeMap<Bytes, Bytes> rows = new TreeMap<>(RowOrder.UNSIGNED);
 
     /// For each write that is not durable, the values that it replaced.
@@ -104,6 +107,7 @@ public final class SimEngine implements Engine {
         set.rows().forEach((key, value) -> before.put(key, set(key, value)));
         before.values().forEach(value -> obsoleteBytes += value.map(Bytes::length).orElse(0));
         undo.add(before);
+        rowsWritten += before.size();
         return ++lastWrite;
     }
 

@@ -81,11 +81,16 @@ public final class SimEntities extends SimProgram {
     private final Entities before;
     private final Entities after;
     private final HostedEntities latest;
-    private final int partBytes;
     // of the last start of each node
     private final Map<NodeId, HostedEntities> hosts = new TreeMap<>();
     private final Set<NodeId> latestBuilds = new TreeSet<>();
     private int detachedCalls;
+
+    /// The sizes of the row machines; drawn from the seed, unless they are set before the start.
+    public StoreMachine.Sizes sizes;
+
+    /// The size of the parts of a large effect; drawn like [#sizes].
+    public int partBytes;
 
     /// Gives the program of each start, from the one that its node has installed.
     public UnaryOperator<Entities> atStart = program -> program;
@@ -107,7 +112,6 @@ public final class SimEntities extends SimProgram {
     }
 
     private final Set<NodeId> upgraded = new TreeSet<>();
-    final StoreMachine.Sizes sizes;
     private final TreeMap<NodeId, Running> ready = new TreeMap<>();
     private final Set<VShardId> used = new TreeSet<>(List.of(new VShardId(0)));
     private final SimScheduler callers;

@@ -51,7 +51,12 @@ public final class RespChannel {
 
     /// Options with which each write of one slot is a log entry.
     public static ListenerOptions options(ListenerRole role) {
-        return ListenerOptions.of(new ListenerOptions.Listener(role, "node", 1))
+        return options(role, 1);
+    }
+
+    /// The same for a listener that announces itself as `node:PORT`.
+    public static ListenerOptions options(ListenerRole role, int port) {
+        return ListenerOptions.of(new ListenerOptions.Listener(role, "node", port))
                 .withOrder(CommandOrder.VSHARD)
                 // entries name this limit, and the oracle compares them across cluster versions
                 .withBytesMax(Limits.REQUEST_BYTES_MAX, Limits.SMALL_VALUE_BYTES_MAX)
@@ -65,7 +70,7 @@ public final class RespChannel {
     }
 
     /// The only listener of a node.
-    static ClientInitializer listener(Cluster node, ListenerOptions options) {
+    public static ClientInitializer listener(Cluster node, ListenerOptions options) {
         return listener(node, options, new StoreClients(node, options));
     }
 

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The decisions that the scenario `one-configuration` rarely reaches, or does not check.
 class AdmissionPolicyTest {
@@ -92,8 +94,10 @@ class AdmissionPolicyTest {
         assertThat(formation.step(2 * laterNanos)).isInstanceOf(Formation.Abort.class);
     }
 
-    @Test
-    void theFirstFounderFoundsOnlyAfterTwoRoundsWithTheSameKeys() {
+    /// A founder with a new key was emptied, and may have been a member between the two rounds.
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void theFirstFounderFoundsOnlyAfterTwoRoundsWithTheSameKeys(int emptied) {
         Formation first =
                 new Formation(inquiry(1, "host1:1", Map.of()), -Formation.OBJECTION_NANOS);
         first.keySaved();
@@ -101,7 +105,7 @@ class AdmissionPolicyTest {
             assertThat(first.step(0)).isEqualTo(new Formation.Inquire(round, FOUNDERS));
             for (int founder = 1; founder <= 3; founder++) {
                 String name = FOUNDERS.get(founder - 1);
-                int key = founder == 3 && round > 1 ? 9 : founder;
+                int key = founder == emptied && round > 1 ? 9 : founder;
                 first.replied(round, name, new InquiryReply.Empty(inquiry(key, name, Map.of())));
             }
         }

@@ -90,7 +90,7 @@
     <surefire.args>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</surefire.args>
     <!-- for modules whose tests only compute; only Linux has the option for huge pages -->
     <simulation.args>-Xms1g -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</simulation.args>
-    <!-- added for the fresh seeds, which compute for minutes in the second tier -->
+    <!-- added for the seeds, which compute for minutes in the second tier -->
     <scenarios.args/>
     <!-- a class to document in a jar without API, because public repositories want Javadoc of each -->
     <javadoc.substitute>none</javadoc.substitute>
@@ -99,7 +99,7 @@
     <!-- The first tier of tests, and its sizes; the profile `full` has the second. -->
     <tests.tags>!full</tests.tags>
     <service.seeds>3</service.seeds>
-    <sim.freshSeeds>1</sim.freshSeeds>
+    <tables.seeds>1</tables.seeds>
     <!-- several classes at a time, in modules whose tests mostly wait, or for which all others wait -->
     <tests.parallel>false</tests.parallel>
     <tests.threads>2</tests.threads>
@@ -254,7 +254,7 @@
             <argLine>${surefire.args} ${jvm.native}</argLine>
             <systemPropertyVariables>
               <service.seeds>${service.seeds}</service.seeds>
-              <sim.freshSeeds>${sim.freshSeeds}</sim.freshSeeds>
+              <tables.seeds>${tables.seeds}</tables.seeds>
             </systemPropertyVariables>
             <groups>${tests.tags}</groups>
             <properties><configurationParameters>${tests.junit}</configurationParameters></properties>
@@ -365,7 +365,7 @@
         <archives.phase>package</archives.phase>
         <scenarios.args>-XX:TieredStopAtLevel=4 -XX:ReservedCodeCacheSize=240m -XX:FreqInlineSize=60 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=600</scenarios.args>
         <service.seeds>20</service.seeds>
-        <sim.freshSeeds>15</sim.freshSeeds>
+        <tables.seeds>15</tables.seeds>
       </properties>
     </profile>
     <profile>
@@ -380,7 +380,7 @@
       <properties><tests.tags>any() | none()</tests.tags></properties>
     </profile>
     <profile>
-      <!-- for `./build check`: Maven only writes the class paths, and tools/Lints.java compiles -->
+      <!-- for `./build check`, `lint` and `one`: Maven only writes the class paths, and tools/SourceTree.java compiles -->
       <id>lint</id>
       <properties>
         <maven.main.skip>true</maven.main.skip>

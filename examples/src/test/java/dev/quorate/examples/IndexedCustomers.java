@@ -120,7 +120,7 @@ public final class IndexedCustomers {
         Thread.ofPlatform()
                 .daemon()
                 .start(() -> {
-                    for (Random random = new Random(); ; LockSupport.parkNanos(5_000_000)) {
+                    for (Random random = new Random(1); ; LockSupport.parkNanos(5_000_000)) {
                         try {
                             write(random.nextInt(customers) | 1, writes.get()).join();
                             writes.incrementAndGet();

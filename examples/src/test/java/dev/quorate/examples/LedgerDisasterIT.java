@@ -144,7 +144,7 @@ class LedgerDisasterIT {
     }
 
     private static void transfer(ExampleProcess node, AtomicInteger transfers) {
-        Random random = new Random();
+        Random random = new Random(transfers.get());
         try {
             while (true) {
                 String reply =

@@ -28,7 +28,7 @@ import redis.clients.jedis.JedisCluster;
 /// only if that node has recovered. Then it kills all nodes at once. A node may be killed again
 /// while it starts.
 ///
-/// More rounds: `./build crash --rounds N`. Same random choices: `-Dcrash.seed=SEED`.
+/// More rounds: `./build crash --rounds N`. Same random choices: `-Dtest.seed=SEED`.
 @Tag("full")
 @Tag("always")
 class CrashIT {
@@ -41,7 +41,7 @@ class CrashIT {
     private static final Duration BETWEEN_WRITES = Duration.ofMillis(5);
     private static final Duration WRITABLE = Duration.ofSeconds(60);
 
-    private final long seed = Long.getLong("crash.seed", System.nanoTime());
+    private final long seed = Long.getLong("test.seed", 1);
     private final Random random = new Random(seed);
 
     /// Kept after a failure, for the logs of the nodes.
@@ -51,7 +51,7 @@ class CrashIT {
     @Test
     void noAcknowledgedWriteIsLostWhenNodesAreKilled() throws Exception {
         int rounds = Integer.getInteger("crash.rounds", 3);
-        print(rounds + " rounds, -Dcrash.seed=" + seed + ", in " + directory);
+        print(rounds + " rounds, -Dtest.seed=" + seed + ", in " + directory);
         try (Fleet fleet = new Fleet(directory, GROUPS, Map.of("links.udp-payload", "8900"))) {
             fleet.startAll();
             try (JedisCluster jedis = fleet.jedis();
@@ -76,7 +76,7 @@ class CrashIT {
                 print(
                         "%d acknowledged writes read back, %d lost"
                                 .formatted(writers.acknowledged(), lost.size()));
-                assertThat(lost).as("-Dcrash.seed=" + seed).isEmpty();
+                assertThat(lost).as("-Dtest.seed=" + seed).isEmpty();
                 hot.assertLinearizable();
             }
         }

@@ -67,7 +67,7 @@ class GrowthIT {
 
     @Test
     void nodesJoinLeaveAndAreReplacedWithoutLosingWrites() throws Exception {
-        Random random = new Random(Long.getLong("growth.seed", System.nanoTime()));
+        Random random = new Random(Long.getLong("test.seed", 1));
         Path home = directory.resolve("cluster");
         try (DevProcess dev =
                         Clusters.start(

@@ -9,11 +9,11 @@ import dev.quorate.sim.history.Operation.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -66,12 +66,12 @@ final class HotKeys implements AutoCloseable {
     HotKeys(JedisCluster jedis) {
         this.jedis = jedis;
         for (int i = 0; i < CLIENTS; i++) {
-            clients.execute(this::work);
+            Random random = new Random(i);
+            clients.execute(() -> work(random));
         }
     }
 
-    private void work() {
-        ThreadLocalRandom random = ThreadLocalRandom.current();
+    private void work(Random random) {
         while (working.get()) {
             long value = started.incrementAndGet();
             String key = "hot:" + value / OPERATIONS_PER_SET + ":" + random.nextInt(KEYS);
@@ -129,23 +129,20 @@ final class HotKeys implements AutoCloseable {
     void assertLinearizable() {
         close();
         LinearizabilityChecker checker = new LinearizabilityChecker(STEPS_MAX);
-        int undecided = 0;
         for (Map.Entry<String, Queue<Operation>> history : histories.entrySet()) {
             List<Operation> operations = List.copyOf(history.getValue());
             Verdict verdict = checker.check(operations);
             assertThat(verdict)
-                    .as(() -> history.getKey() + " is not linearizable: " + operations)
-                    .isNotEqualTo(Verdict.VIOLATED);
-            undecided += verdict == Verdict.UNDECIDED ? 1 : 0;
+                    .as(() -> "the history of " + history.getKey() + ": " + operations)
+                    .isEqualTo(Verdict.LINEARIZABLE);
         }
         System.err.printf(
-                "HotKeys: %d operations answered, %d not, on %d keys, of which %d undecided%n",
-                answered.get(), started.get() - answered.get(), histories.size(), undecided);
+                "HotKeys: %d operations answered, %d not, on %d keys%n",
+                answered.get(), started.get() - answered.get(), histories.size());
         assertThat(answered).hasPositiveValue();
         assertThat(histories.entrySet())
                 .as("scripts that wrote the hash")
                 .anyMatch(history -> isHash(history.getKey()) && hasWrite(history.getValue()));
-        assertThat(undecided).isLessThan(histories.size());
     }
 
     @Override

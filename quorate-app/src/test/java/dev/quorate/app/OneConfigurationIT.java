@@ -54,7 +54,7 @@ class OneConfigurationIT {
         }
         Path secret = newSecret("secret");
         List<Integer> order = new ArrayList<>(List.of(0, 1, 2, 3, 4));
-        Collections.shuffle(order);
+        Collections.shuffle(order, new Random(Long.getLong("test.seed", 1)));
 
         startInOrder(order, secret);
         await("one cluster after the order " + order)

@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import redis.clients.jedis.HostAndPort;
@@ -50,6 +49,7 @@ final class RedisBank implements AutoCloseable {
     /// Starts a client, which connects again after a failure.
     void start(Role role, String address) {
         AtomicInteger count = successes.computeIfAbsent(role, _ -> new AtomicInteger());
+        Random random = new Random(running.size());
         running.add(
                 clients.submit(() ->
                         await().forever()
@@ -57,7 +57,7 @@ final class RedisBank implements AutoCloseable {
                                 .until(() -> {
                                     try (Jedis jedis = connect(address)) {
                                         while (!isStopped) {
-                                            count.addAndGet(act(role, jedis) ? 1 : 0);
+                                            count.addAndGet(act(role, jedis, random) ? 1 : 0);
                                         }
                                         return true;
                                     } catch (JedisException _) {
@@ -71,8 +71,7 @@ final class RedisBank implements AutoCloseable {
         return new Jedis(at.getHost(), at.getPort(), TIMEOUT_MILLIS);
     }
 
-    private static boolean act(Role role, Jedis jedis) {
-        Random random = ThreadLocalRandom.current();
+    private static boolean act(Role role, Jedis jedis, Random random) {
         int first = random.nextInt(ACCOUNTS.length);
         String from = ACCOUNTS[first];
         String to = ACCOUNTS[random.nextInt(4) == 0 ? first ^ 1 : random.nextInt(ACCOUNTS.length)];

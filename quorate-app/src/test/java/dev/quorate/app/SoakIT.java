@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// Builds the network and the program of a [SoakRun], and starts that on the operator's machine.
 ///
-/// System properties: `soak.seconds` is the duration of the faults, and `soak.seed` chooses them.
+/// System properties: `soak.seconds` is the duration of the faults, and `test.seed` chooses them.
 /// With `soak.from=24ff7e1`, that release founds the cluster, and the nodes are first upgraded
 /// under load. Logs and charts are in `target/soak`.
 @Tag("full")

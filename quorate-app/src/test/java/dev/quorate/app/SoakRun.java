@@ -56,7 +56,7 @@ final class SoakRun {
     private final SoakOperator operator;
 
     private SoakRun(Path directory, String network, SoakPayments payments) throws IOException {
-        long seed = Long.getLong("soak.seed", new Random().nextLong());
+        long seed = Long.getLong("test.seed", 1);
         print("seed " + seed + ", logs and soak.svg in " + directory);
         random = new Random(seed);
         this.directory = directory;

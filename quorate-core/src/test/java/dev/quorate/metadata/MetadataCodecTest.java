@@ -171,13 +171,13 @@ class MetadataCodecTest {
     void mutatedEntriesAreRejectedOrEncodeToTheSameBytes() {
         List<Bytes> entries = new ArrayList<>();
         everyKind().values().forEach(entry -> entries.add(MetadataCodec.encode(entry)));
-        long seed = Long.getLong("fuzz.seed", 1);
+        long seed = Long.getLong("test.seed", 1);
         mutate(seed, 40_000, entries, bytes -> MetadataCodec.encode(MetadataCodec.decode(bytes)));
     }
 
     @Test
     void mutatedStatesAreRejectedOrEncodeToTheSameBytes() {
-        long seed = Long.getLong("fuzz.seed", 2);
+        long seed = Long.getLong("test.seed", 2);
         MetadataState small =
                 Samples.applied(MetadataState.EMPTY, new TopologyChange.Join(learner(7)));
         mutate(

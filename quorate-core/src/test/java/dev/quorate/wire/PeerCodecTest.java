@@ -132,7 +132,7 @@ class PeerCodecTest {
 
     @Test
     void everyMutatedFrameIsDecodedOrRejected() {
-        long seed = Long.getLong("fuzz.seed", 7);
+        long seed = Long.getLong("test.seed", 7);
         Random random = new Random(seed);
         List<byte[]> seeds = Samples.all().values().stream().map(PeerCodecTest::encode).toList();
         for (int round = 0; round < 200_000; round++) {

@@ -109,7 +109,7 @@ public enum CrossSlotScenario implements CountingScenario {
         cluster.await("all messages to arrive", ClusterRest.LIMIT, store::undelivered);
         switch (store.history.check()) {
             case SERIAL -> store.count("serial histories");
-            case UNDECIDED -> store.count("undecided histories");
+            case UNDECIDED -> cluster.countUndecided();
             case IMPOSSIBLE ->
                     throw cluster.unsafe(
                             "no serial order continues with any of " + store.history.obstacle());

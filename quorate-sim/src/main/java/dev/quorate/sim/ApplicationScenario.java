@@ -17,13 +17,23 @@ public interface ApplicationScenario {
     ///
     /// @throws Violation if a check fails
     default Report run(long seed) {
-        return NamedRun.of(this).run(new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()));
+        return decided(new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()));
     }
 
     /// Runs a seed as `--seed` takes it, such as `0x2a@1`.
     ///
     /// @throws Violation if a check fails
     default Report replay(String seed) {
-        return NamedRun.of(this).run(RecordedSeed.parse(seed).draw());
+        return decided(RecordedSeed.parse(seed).draw());
+    }
+
+    private Report decided(Scenario.Draw draw) {
+        Report report = NamedRun.of(this).run(draw);
+        if (report.undecided() > 0) {
+            throw new Violation(
+                    "a history was too complex to check, so this seed shows nothing: "
+                            + draw.variant.replay(label(), draw.seed));
+        }
+        return report;
     }
 }

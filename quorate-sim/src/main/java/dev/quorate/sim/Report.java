@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /// @param applied requests that were answered with a result
 /// @param rejected requests that were rejected and retried
 /// @param unknown requests with an unknown outcome
-/// @param undecided registers whose history was too complex to check
+/// @param undecided histories that were too complex to check
 /// @param restarts process starts after the first one of each node
 /// @param undetected silent data losses that no node could detect, so that the node was retired
 ///   (rule R25)

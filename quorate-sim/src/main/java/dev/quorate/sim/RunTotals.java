@@ -1,7 +1,10 @@
 package dev.quorate.sim;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Total figures of many runs.
 final class RunTotals {
@@ -12,6 +15,8 @@ final class RunTotals {
     private long checks;
     private long answers;
     private long undecided;
+    private final Map<String, Long> runsOf = new TreeMap<>();
+    private final Map<String, Long> undecidedOf = new TreeMap<>();
 
     /// Adds a successful run.
     public void add(Report report) {
@@ -21,22 +26,23 @@ final class RunTotals {
         checks += report.checks();
         answers += report.applied();
         undecided += report.undecided();
+        runsOf.merge(report.scenario(), 1L, Long::sum);
+        undecidedOf.merge(report.scenario(), (long) report.undecided(), Long::sum);
+    }
+
+    /// The scenarios with more undecided histories than two and a tenth of their runs. A checker
+    /// that gives up may hide a violation.
+    List<String> hardlyChecked() {
+        return runsOf.entrySet().stream()
+                .filter(one -> undecidedOf.getOrDefault(one.getKey(), 0L) > 2 + one.getValue() / 10)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /// Adds a failed run.
     public void fail() {
         runs++;
         failures++;
-    }
-
-    /// Number of runs.
-    public long runs() {
-        return runs;
-    }
-
-    /// Number of failed runs.
-    public long failures() {
-        return failures;
     }
 
     /// All figures in one line.

@@ -311,6 +311,12 @@ public final class SimCluster {
         return world().stallNanos();
     }
 
+    /// Counts a history that was too complex to check, for [Report#undecided]. A search tolerates
+    /// few of them, and a fixed seed none.
+    public void countUndecided() {
+        simulation().undecided++;
+    }
+
     /// Counts a situation for [Report#reached].
     public void reach(String situation, int count) {
         if (count > 0) {

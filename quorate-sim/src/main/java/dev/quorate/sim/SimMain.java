@@ -4,6 +4,8 @@ import dev.quorate.sim.Scenario.Draw;
 import dev.quorate.sim.Shrinker.Failure;
 import dev.quorate.sim.SimRequest.AfterFailure;
 import dev.quorate.sim.world.SimTrace;
+import dev.quorate.sim.world.Variant;
+import dev.quorate.types.ClusterVersion;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -11,25 +13,36 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The command `quorate sim`: runs scenarios with one seed after the other, by default until one
-/// fails. `quorate sim messages` is [MessagesCommand].
+/// The command `quorate sim`: runs seeds of scenarios on all CPUs, by default until one fails.
+/// `quorate sim messages` is [MessagesCommand].
 public final class SimMain {
     private static final long PROGRESS_NANOS = 60_000_000_000L;
     private static final int SHRINK_TRIES_MAX = 2_000;
+    private static final int FRAMES_MAX = 30;
+    private static final long STACK_BYTES = 8 << 20;
+
+    /// A failed run has no report, and counts as a long one.
+    private static final long EVENTS_OF_FAILURE = 100_000;
 
     private static final String HELP =
             """
             usage: quorate sim [OPTIONS]
-            Runs clusters in simulated time under faults, one seed after the other, until one fails.
+            Runs clusters in simulated time under faults, on all CPUs, until a seed fails.
 
-              --scenario A,B   the scenarios to run (default: all)
+              --scenario A,B   the scenarios to run, such as storm or 'effects*' (default: all)
               --seed S         the first seed, such as 0x2a (default: a random one);
                                0x2a@1 runs it in edition 1 of the simulator
-              --seeds N        the number of seeds (default: 1)
-              --for 30m        runs seeds for this long
+              --seeds N        the number of seeds of each scenario (default: 1)
+              --events N       adds seeds until each scenario has had N simulated events
+              --for 30m        runs seeds for this long; cheap scenarios get more
+              --jobs N         the number of runs at a time (default: the number of CPUs)
               --with LIMITS    reduces each run: groups=1,clients=2,faults=crash+cut,storm=500
               --shrink         searches for a smaller run that fails
               --keep-going     continues after a failure, and lists all failing seeds
@@ -45,13 +58,21 @@ public final class SimMain {
     private final PrintWriter out;
     private final long began = System.nanoTime();
     private final RunTotals totals = new RunTotals();
-    private final List<String> failed = new ArrayList<>();
+    private final List<SeedQueue.Run> failed = new ArrayList<>();
+    private final SeedQueue queue;
     private long nextProgress = PROGRESS_NANOS;
+    private volatile boolean isStopped;
 
     private SimMain(SimRequest request, SimTrace trace, PrintWriter out) {
         this.request = request;
         this.trace = trace;
         this.out = out;
+        queue =
+                new SeedQueue(
+                        request.scenarios(),
+                        request.firstSeed(),
+                        request.seeds(),
+                        request.events());
     }
 
     /// Exits with 0 if no run failed, 1 if one did, and 2 if the arguments or the trace file are
@@ -73,7 +94,7 @@ public final class SimMain {
         return run(arguments, out, List.of());
     }
 
-    private static int run(
+    static int run(
             String[] arguments, PrintWriter out, List<? extends ApplicationScenario> further) {
 
         List<NamedRun> known =
@@ -112,38 +133,83 @@ public final class SimMain {
 
     private int play() {
         out.printf("seeds from 0x%x%n", request.firstSeed());
-        for (long i = 0; i < request.seeds(); i++) {
-            for (NamedRun scenario : request.scenarios()) {
-                long spent = System.nanoTime() - began;
-                if (spent > request.limit().toNanos()
-                        || (!play(scenario, request.firstSeed() + i)
-                                && request.after() != AfterFailure.GO_ON)) {
-                    return end();
-                }
-                progress(spent);
-            }
+        try (ExecutorService pool =
+                Executors.newThreadPerTaskExecutor(
+                        Thread.ofPlatform().name("sim-", 1).stackSize(STACK_BYTES).factory())) {
+            Stream.generate(() -> CompletableFuture.runAsync(this::search, pool))
+                    .limit(request.jobs())
+                    .toList()
+                    .forEach(CompletableFuture::join);
         }
-        return end();
+        if (request.after() == AfterFailure.SHRINK && !failed.isEmpty()) {
+            shrink(failed.getFirst().scenario(), failed.getFirst().seed());
+        }
+        failed.forEach(run -> out.println("failed: " + replayOf(run)));
+        List<String> unchecked = totals.hardlyChecked();
+        unchecked.forEach(
+                label -> out.println("failed: too many histories of " + label + " are undecided"));
+        out.println(totals.summary(System.nanoTime() - began));
+        return failed.isEmpty() && unchecked.isEmpty() ? 0 : 1;
     }
 
-    /// @return whether the run succeeded
-    private boolean play(NamedRun scenario, long seed) {
-        try {
-            Report report = scenario.run(new Draw(seed, request.variant(), trace.fresh()));
-            totals.add(report);
-            if (request.seeds() == 1) {
-                out.println(report);
+    private void search() {
+        while (!isStopped && System.nanoTime() - began < request.limit().toNanos()) {
+            SeedQueue.Run run = queue.next();
+            if (run == null) {
+                return;
             }
-            return true;
-        } catch (Violation violation) {
-            totals.fail();
-            failed.add(request.variant().replay(scenario.label(), seed));
-            out.println(violation.getMessage());
-            if (request.after() == AfterFailure.SHRINK) {
-                shrink(scenario, seed);
+            try {
+                Report report =
+                        run.scenario().run(new Draw(run.seed(), request.variant(), trace.fresh()));
+                requireLatestVersion(report);
+                passed(run, report);
+            } catch (Violation violation) {
+                failed(run, String.valueOf(violation.getMessage()));
+            } catch (RuntimeException | AssertionError | StackOverflowError bug) {
+                String frames =
+                        Stream.of(bug.getStackTrace())
+                                .limit(FRAMES_MAX)
+                                .map(frame -> "\n  at " + frame)
+                                .collect(Collectors.joining());
+                failed(run, bug + frames + "\n  replay: " + replayOf(run));
             }
-            return false;
         }
+    }
+
+    /// Only every fifth seed may draw an older build. A run without a node core has no version.
+    private void requireLatestVersion(Report report) {
+        if (request.variant().equals(Variant.AS_DRAWN)
+                && report.seed() % 5 != 0
+                && report.clusterVersion() != 0
+                && report.clusterVersion() != ClusterVersion.LATEST) {
+            throw new IllegalStateException(
+                    "the run has ended at cluster version " + report.clusterVersion());
+        }
+    }
+
+    private synchronized void passed(SeedQueue.Run run, Report report) {
+        queue.ended(run, report.events());
+        totals.add(report);
+        if (request.seeds() == 1 && request.events() == 0) {
+            out.println(report);
+        }
+        long spentNanos = System.nanoTime() - began;
+        if (spentNanos >= nextProgress) {
+            nextProgress = spentNanos + PROGRESS_NANOS;
+            out.println(totals.summary(spentNanos));
+        }
+    }
+
+    private synchronized void failed(SeedQueue.Run run, String message) {
+        queue.ended(run, EVENTS_OF_FAILURE);
+        totals.fail();
+        failed.add(run);
+        out.println(message);
+        isStopped = request.after() != AfterFailure.GO_ON;
+    }
+
+    private String replayOf(SeedQueue.Run run) {
+        return request.variant().replay(run.scenario().label(), run.seed());
     }
 
     private void shrink(NamedRun scenario, long seed) {
@@ -160,20 +226,5 @@ public final class SimMain {
         out.printf(
                 "Smallest failing run, after %d tries:%n  %s%n",
                 shrinker.tries(), smallest.variant().replay(scenario.label(), smallest.seed()));
-    }
-
-    private void progress(long spentNanos) {
-        if (request.after() == AfterFailure.GO_ON && spentNanos >= nextProgress) {
-            nextProgress = spentNanos + PROGRESS_NANOS;
-            out.println(totals.summary(spentNanos));
-        }
-    }
-
-    private int end() {
-        if (request.after() == AfterFailure.GO_ON) {
-            failed.forEach(replay -> out.println("failed: " + replay));
-        }
-        out.println(totals.summary(System.nanoTime() - began));
-        return totals.failures() == 0 ? 0 : 1;
     }
 }

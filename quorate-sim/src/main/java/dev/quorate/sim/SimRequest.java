@@ -5,13 +5,17 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The arguments of `quorate sim`.
 ///
-/// @param scenarios run in turn for every seed
+/// @param scenarios each of them gets the same seeds
 /// @param firstSeed first seed; the others follow it
 /// @param seeds number of seeds; [Long#MAX_VALUE] if only time is limited
+/// @param events a scenario gets further seeds until its runs have so many simulated events
+/// @param jobs number of runs at a time
 /// @param limit time after which no further run starts
 /// @param variant reduces the size of every run
 /// @param trace file for all steps; empty for none
@@ -20,6 +24,8 @@ record SimRequest(
         List<NamedRun> scenarios,
         long firstSeed,
         long seeds,
+        long events,
+        int jobs,
         Duration limit,
         Variant variant,
         String trace,
@@ -34,10 +40,12 @@ record SimRequest(
         SHRINK,
     }
 
+    private static final int JOBS_MAX = 1_024;
+
     static final String USAGE =
-            "usage: quorate sim --scenario NAME|all [--seed S] [--seeds N] [--for 30m] [--with"
-                    + " groups=1,clients=2,faults=crash+cut,storm=500] [--shrink] [--keep-going]"
-                    + " [--trace FILE]; or: quorate sim messages [--nodes 9,40,160]";
+            "usage: quorate sim --scenario NAME|all [--seed S] [--seeds N] [--events N] [--for 30m]"
+                + " [--jobs N] [--with groups=1,clients=2,faults=crash+cut,storm=500] [--shrink]"
+                + " [--keep-going] [--trace FILE]; or: quorate sim messages [--nodes 9,40,160]";
 
     /// @param freshSeed first seed if the arguments contain none
     /// @throws IllegalArgumentException with a message for the user, if the arguments are invalid
@@ -65,6 +73,8 @@ record SimRequest(
         private List<NamedRun> scenarios;
         private RecordedSeed first;
         private long seeds = -1;
+        private long events;
+        private int jobs = Runtime.getRuntime().availableProcessors();
         private Duration limit = Duration.ofDays(365);
         private Variant variant = Variant.AS_DRAWN;
         private String trace = "";
@@ -82,6 +92,8 @@ record SimRequest(
                 case "--trace" -> trace = value;
                 case "--seed" -> first = RecordedSeed.parse(value);
                 case "--seeds" -> seeds = seed(value);
+                case "--events" -> events = seed(value);
+                case "--jobs" -> jobs = Math.clamp(seed(value), 1, JOBS_MAX);
                 case "--with" -> variant = Variant.parse(value);
                 case "--for" -> {
                     limit = duration(value);
@@ -98,6 +110,9 @@ record SimRequest(
                     scenarios,
                     first.number(),
                     seeds < 0 ? 1 : seeds,
+                    events,
+                    // the steps of several runs would mix in the file
+                    trace.isEmpty() ? jobs : 1,
                     limit,
                     variant.inEdition(first.edition()),
                     trace,
@@ -106,18 +121,27 @@ record SimRequest(
     }
 
     private static List<NamedRun> scenarios(String labels, List<NamedRun> known) {
-        return labels.equals("all")
-                ? known
-                : Stream.of(labels.split(",", -1)).map(label -> scenario(label, known)).toList();
+        return Stream.of(labels.split(",", -1))
+                .flatMap(pattern -> matching(pattern, known).stream())
+                .distinct()
+                .toList();
     }
 
-    private static NamedRun scenario(String label, List<NamedRun> known) {
-        List<String> labels = known.stream().map(NamedRun::label).toList();
-        if (!labels.contains(label)) {
+    /// @param pattern `all`, or a label in which `*` stands for any text
+    private static List<NamedRun> matching(String pattern, List<NamedRun> known) {
+        String regex =
+                Pattern.quote(pattern.equals("all") ? "*" : pattern).replace("*", "\\E.*\\Q");
+        List<NamedRun> found = known.stream().filter(one -> one.label().matches(regex)).toList();
+        if (found.isEmpty()) {
             throw new IllegalArgumentException(
-                    "unknown scenario " + label + "; there are: all " + String.join(" ", labels));
+                    "unknown scenario %s; there are: all %s"
+                            .formatted(
+                                    pattern,
+                                    known.stream()
+                                            .map(NamedRun::label)
+                                            .collect(Collectors.joining(" "))));
         }
-        return known.get(labels.indexOf(label));
+        return found;
     }
 
     static long seed(String text) {

@@ -62,7 +62,7 @@ public final class Simulation {
     final ShardOperator shards;
     final RepairOperator repairs;
     final SimTicket ticket;
-    private int undecided;
+    int undecided;
 
     /// Creates the founding nodes without starting them.
     ///
@@ -229,7 +229,7 @@ public final class Simulation {
         loop.await("every group to serve", workload::allServed, limit, workload::unserved);
         loop.await("all replicas to catch up", inspector::converged, limit, inspector::describeLag);
         inspector.requireEqualStates();
-        undecided += workload.check();
+        workload.check();
         return this;
     }
 

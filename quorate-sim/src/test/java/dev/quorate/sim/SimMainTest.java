@@ -1,11 +1,18 @@
 package dev.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.sim.workload.Workload;
+import dev.quorate.sim.world.MachineKind;
+import dev.quorate.sim.world.SimTrace;
+import dev.quorate.sim.world.Variant;
+import dev.quorate.sim.world.World;
 import dev.quorate.types.ClusterVersion;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /// The command `quorate sim`.
@@ -36,6 +43,76 @@ class SimMainTest {
         assertThat(firsts).hasSize(2).doesNotHaveDuplicates();
         assertThat(run("--scenario", "calm", "--for", "0s", "--seed", "0x2a")).isZero();
         assertThat(output.toString()).contains("seeds from 0x2a");
+    }
+
+    @Test
+    void aPatternSelectsScenariosAndThreadsDoNotChangeTheirRuns() {
+        assertThat(run("--scenario", "found*,calm,cal*", "--seed", "0x2", "--jobs", "1")).isZero();
+        List<String> alone = reports();
+        output.getBuffer().setLength(0);
+        assertThat(run("--scenario", "found*,calm", "--seed", "0x2", "--jobs", "2")).isZero();
+
+        assertThat(alone).hasSize(2);
+        assertThat(reports()).containsExactlyInAnyOrderElementsOf(alone);
+    }
+
+    private List<String> reports() {
+        return output.toString().lines().filter(line -> line.startsWith("Report[")).toList();
+    }
+
+    @Test
+    void everyFailureIsPrintedWithItsReplayEvenIfTheScenarioItselfBreaks() {
+        ApplicationScenario broken =
+                new Scripted(
+                        "broken",
+                        _ -> {
+                            throw new ArithmeticException("no oracle");
+                        });
+        String[] arguments = "--scenario broken --seed 7 --seeds 3 --keep-going".split(" ");
+
+        assertThat(SimMain.run(arguments, new PrintWriter(output, true), List.of(broken))).isOne();
+
+        assertThat(output.toString())
+                .contains(
+                        "no oracle",
+                        "failed: ./quorate sim --scenario broken --seed 0x7",
+                        "failed: ./quorate sim --scenario broken --seed 0x9",
+                        "3 runs, 3 failed");
+    }
+
+    @Test
+    void aFixedSeedFailsWithAnUndecidedHistoryAndASearchWithMany() {
+        ApplicationScenario vague =
+                new Scripted(
+                        "vague",
+                        cluster -> {
+                            World world =
+                                    new World(
+                                            "vague",
+                                            1,
+                                            Variant.AS_DRAWN,
+                                            SimConfig.ordinary(3, 1),
+                                            new SimTrace(),
+                                            MachineKind.REGISTERS);
+                            cluster.create(world, Workload::new);
+                            cluster.countUndecided();
+                        });
+        PrintWriter out = new PrintWriter(output, true);
+
+        assertThatThrownBy(() -> vague.run(1)).hasMessageContaining("too complex");
+        assertThat(SimMain.run("--scenario vague --seeds 2".split(" "), out, List.of(vague)))
+                .isZero();
+        assertThat(SimMain.run("--scenario vague --seeds 3".split(" "), out, List.of(vague)))
+                .isOne();
+        assertThat(output.toString()).containsOnlyOnce("too many histories of vague are undecided");
+    }
+
+    private record Scripted(String label, Consumer<SimCluster> steps)
+            implements ApplicationScenario {
+        @Override
+        public void play(SimCluster cluster) {
+            steps.accept(cluster);
+        }
     }
 
     @Test

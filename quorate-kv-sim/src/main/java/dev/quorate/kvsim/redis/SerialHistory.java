@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// The order must respect real time and pipelines. It knows nothing of logs, so a torn transaction,
 /// a stale read or a key that returns after its expiry all leave it without one.
 public final class SerialHistory {
-    private static final int STATES_MAX = 50_000;
+    private static final int STATES_MAX = 300_000;
 
     /// The result of the search.
     public enum Verdict {
@@ -69,7 +69,12 @@ public final class SerialHistory {
 
     private final List<Operation> all = new ArrayList<>();
     private final BitSet ignored = new BitSet();
-    private final Set<State> visited = new HashSet<>();
+    private final BitSet unanswered = new BitSet();
+
+    /// For each state without its unanswered calls, the sets of those with which it was searched.
+    private final Map<State, List<BitSet>> visited = new HashMap<>();
+
+    private int states;
     private long clock;
     private long furthest;
     private String obstacle = "";
@@ -102,15 +107,16 @@ public final class SerialHistory {
             if ((one.isRead() && one.reply == null) || (one.isWatch() && !guards.contains(one))) {
                 refused(one);
             }
+            unanswered.set(one.number, one.reply == null);
         }
         if (search(new State(ignored, Map.of(), Set.of()))) {
             return Verdict.SERIAL;
         }
-        return visited.size() < STATES_MAX ? Verdict.IMPOSSIBLE : Verdict.UNDECIDED;
+        return states < STATES_MAX ? Verdict.IMPOSSIBLE : Verdict.UNDECIDED;
     }
 
     private boolean search(State state) {
-        if (visited.size() >= STATES_MAX || !visited.add(state)) {
+        if (states >= STATES_MAX || !isNew(state)) {
             return false;
         }
         List<Operation> next = candidates(state.done());
@@ -145,6 +151,26 @@ public final class SerialHistory {
             }
         }
         return false;
+    }
+
+    /// An unanswered call need never take effect. So a state has no new continuation if an equal
+    /// one was reached with only some of its unanswered calls.
+    private boolean isNew(State state) {
+        BitSet answered = (BitSet) state.done().clone();
+        answered.andNot(unanswered);
+        BitSet unused = (BitSet) unanswered.clone();
+        unused.andNot(state.done());
+        List<BitSet> earlier =
+                visited.computeIfAbsent(
+                        new State(answered, state.keys(), state.intact()), _ -> new ArrayList<>(1));
+        if (earlier.stream().anyMatch(used -> !used.intersects(unused))) {
+            return false;
+        }
+        BitSet used = (BitSet) state.done().clone();
+        used.and(unanswered);
+        earlier.add(used);
+        states++;
+        return true;
     }
 
     /// The calls that may be next, by the time of their replies.

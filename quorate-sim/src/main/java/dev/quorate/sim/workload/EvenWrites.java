@@ -136,9 +136,7 @@ public final class EvenWrites implements SimWorkload {
 
     /// There is no history: [RequestClient] checks each answer.
     @Override
-    public int check() {
-        return 0;
-    }
+    public void check() {}
 
     /// A write to the register with the number of a vShard.
     private final class EvenWrite implements RequestClient.Request {

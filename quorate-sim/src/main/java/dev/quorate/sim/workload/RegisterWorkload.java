@@ -161,30 +161,29 @@ final class RegisterWorkload {
     }
 
     /// Checks all histories. Operations in progress count as unanswered.
-    ///
-    /// @return number of registers whose history was too complex to decide
-    int check() {
+    void check() {
         TreeMap<Long, List<Operation>> open = new TreeMap<>();
         requests.forEachOpen(request -> {
             if (request instanceof RegisterRequest mine && mine.level == null) {
                 open.computeIfAbsent(mine.register, _ -> new ArrayList<>()).add(mine.unanswered());
             }
         });
-        int undecided = 0;
         LinearizabilityChecker checker = new LinearizabilityChecker(STEPS_MAX);
         for (Map.Entry<Long, List<Operation>> answered : histories.entrySet()) {
             List<Operation> history = new ArrayList<>(answered.getValue());
             history.addAll(open.getOrDefault(answered.getKey(), List.of()));
             switch (checker.check(history)) {
                 case LINEARIZABLE -> {}
-                case UNDECIDED -> undecided++;
+                case UNDECIDED ->
+                        throw world.unsafe(
+                                "the history of register %d is too complex to check"
+                                        .formatted(answered.getKey()));
                 case VIOLATED ->
                         throw world.unsafe(
                                 "register %d is not linearizable; its history: %s"
                                         .formatted(answered.getKey(), history));
             }
         }
-        return undecided;
     }
 
     private RegisterRequest writing(long register, @Nullable SessionKey session, Next then) {

@@ -227,12 +227,11 @@ public final class ServiceWorkload implements SimWorkload, State {
     }
 
     @Override
-    public int check() {
+    public void check() {
         requireNoFinding();
         if (rollout == null || rollout.isComplete()) {
             model.check(this);
         }
-        return 0;
     }
 
     private GroupId groupOf(String key) {

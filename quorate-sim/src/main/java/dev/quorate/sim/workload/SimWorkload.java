@@ -36,9 +36,7 @@ public interface SimWorkload {
     String unserved();
 
     /// Checks what the clients have seen.
-    ///
-    /// @return number of histories that were too complex to decide
-    int check();
+    void check();
 
     /// Replaces the clients' mix of operations, if there is one.
     default void useProfile(ClientProfile profile) {}

@@ -201,11 +201,9 @@ public final class Workload implements SimWorkload {
     }
 
     /// Checks all histories. Operations in progress count as unanswered.
-    ///
-    /// @return number of registers whose history was too complex to decide
     @Override
-    public int check() {
+    public void check() {
         lists.check();
-        return registers.check();
+        registers.check();
     }
 }

@@ -86,6 +86,12 @@ class TidyTest {
             Pattern.compile(
                     "(DurableFiles|SnapshotFile)\\.java|src/test|^(quorate-bench|quorate-peers|examples|tools)/");
 
+    /// Seeds that differ between two runs of the same sources. Only free ports may be random.
+    private static final Pattern CHANGING_SEED =
+            Pattern.compile(
+                    "rev-parse|(?<!Ports\\()new"
+                        + " Random\\(\\)[;).,]|Random\\.current\\(\\);|shuffle\\(\\w+\\)|[sS]eed\\b.*System\\.(nano|current)");
+
     private static final Pattern VERSION_COMPARISON =
             Pattern.compile(" [<>]=? ClusterVersion\\.V\\d");
 
@@ -226,6 +232,10 @@ class TidyTest {
             if (SYSTEM_RULE.matcher(line).find()
                     && !MAY_USE_SYSTEM_RULES.matcher(relative).find()) {
                 violations.add(where + "depends on the rules of a file system; use DurableFiles");
+            }
+            if (relative.matches(".*src/test.*|tests/.*|.*-sim/.*")
+                    && CHANGING_SEED.matcher(line).find()) {
+                violations.add(where + "has another seed in each run; use the property test.seed");
             }
             Matcher type = TYPE.matcher(line);
             if (type.find() && BANNED_NAMES.stream().anyMatch(type.group(1)::endsWith)) {

@@ -1,15 +1,14 @@
 package dev.quorate.fuzz;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
-/// Runs a fuzz target from a test, for `-Dfuzz.seconds` each and with the seed `-Dfuzz.seed`. By
-/// default the seed is derived from the commit, so that each commit tries new inputs, and a run on
-/// another machine the same ones.
+/// Runs a fuzz target from a test. By default every run tries the same inputs. `-Dtest.seed`
+/// chooses others, and `-Dfuzz.seconds` tries as many as fit into that CPU time.
 public final class FuzzRun {
-    private static final Duration TIME = Duration.ofSeconds(Long.getLong("fuzz.seconds", 1));
-    private static final long SEED = seed();
+    private static final long INPUTS = 10_000;
+    private static final @Nullable Long SECONDS = Long.getLong("fuzz.seconds");
+    private static final long SEED = Long.getLong("test.seed", 1);
 
     private FuzzRun() {}
 
@@ -21,25 +20,13 @@ public final class FuzzRun {
         FuzzTarget.require(!target.seeds().isEmpty(), target + " has no valid inputs");
         Fuzzer fuzzer = new Fuzzer(target, SEED);
         fuzzer.replay();
-        long tried = fuzzer.run(TIME);
+        long tried =
+                SECONDS == null
+                        ? fuzzer.run(INPUTS, Duration.ofDays(1))
+                        : fuzzer.run(Long.MAX_VALUE, Duration.ofSeconds(SECONDS));
         FuzzTarget.require(tried > 0, target + " was not run");
         System.err.printf(
-                "fuzz %s: %,d inputs, %d different answers, %d s, seed %d, no findings%n",
-                target, tried, fuzzer.answers(), TIME.toSeconds(), SEED);
-    }
-
-    private static long seed() {
-        Long given = Long.getLong("fuzz.seed");
-        if (given != null) {
-            return given;
-        }
-        try {
-            Process git = new ProcessBuilder("git", "rev-parse", "HEAD").start();
-            String commit =
-                    new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-            return commit.matches("[0-9a-f]{40}") ? Long.parseLong(commit.substring(0, 8), 16) : 1;
-        } catch (IOException noGit) {
-            return 1;
-        }
+                "fuzz %s: %,d inputs, %d different answers, -Dtest.seed=%d, no findings%n",
+                target, tried, fuzzer.answers(), SEED);
     }
 }

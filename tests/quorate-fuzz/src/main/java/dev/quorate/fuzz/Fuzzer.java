@@ -91,12 +91,12 @@ public final class Fuzzer {
         }
     }
 
-    /// Runs mutated inputs for a limited time.
+    /// Runs mutated inputs until their number or their time is reached.
     ///
     /// @param time processor time, so that a busy machine tries as many inputs as an idle one; the
     ///   elapsed time is at most four times as long, for targets that wait for a disk
     /// @return number of inputs
-    public long run(Duration time) throws InterruptedException {
+    public long run(long inputs, Duration time) throws InterruptedException {
         AtomicReference<@Nullable Throwable> finding = new AtomicReference<>();
         AtomicLong tried = new AtomicLong();
         long until = System.nanoTime() + 4 * time.toNanos();
@@ -106,7 +106,8 @@ public final class Fuzzer {
                         .name("fuzz-" + target)
                         .uncaughtExceptionHandler((thread, thrown) -> finding.set(thrown))
                         .start(() -> {
-                            while (THREADS.getCurrentThreadCpuTime() < time.toNanos()
+                            while (tried.get() < inputs
+                                    && THREADS.getCurrentThreadCpuTime() < time.toNanos()
                                     && System.nanoTime() - until < 0) {
                                 attempt(mutate(corpus.get(random.nextInt(corpus.size()))));
                                 tried.incrementAndGet();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// What fixed seeds cover; [FreshSeedsTest] runs new ones.
+/// What fixed seeds cover; `./build seeds` runs new ones.
 class CrossSlotScenarioTest {
     @ParameterizedTest
     @EnumSource
@@ -38,7 +38,7 @@ class CrossSlotScenarioTest {
         if (scenario == CrossSlotScenario.STORE_SLOTS_CALM) {
             assertThat(counts).containsKey("flushed scripts");
         }
-        assertThat(counts.get("serial histories")).isGreaterThanOrEqualTo(seeds * 8 / 10);
+        assertThat(counts.get("serial histories")).isEqualTo(seeds);
         assertThat(counts.containsKey("large replies"))
                 .isEqualTo(scenario == CrossSlotScenario.STORE_LARGE);
         if (scenario.label().endsWith("calm")) {

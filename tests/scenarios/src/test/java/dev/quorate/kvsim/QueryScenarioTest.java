@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.sim.Report;
 import org.junit.jupiter.api.Test;
 
-/// Fixed seeds; [FreshSeedsTest] runs new ones.
+/// Fixed seeds; `./build seeds` runs new ones.
 class QueryScenarioTest {
     @Test
     void aSeedGivesTheSameRunEachTime() {

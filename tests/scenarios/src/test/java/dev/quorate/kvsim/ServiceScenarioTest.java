@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Fixed seeds; [FreshSeedsTest] runs new ones.
+/// Fixed seeds; `./build seeds` runs new ones.
 @Tag("full")
 class ServiceScenarioTest {
 

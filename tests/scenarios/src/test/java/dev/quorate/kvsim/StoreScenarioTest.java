@@ -13,7 +13,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Fixed seeds; [FreshSeedsTest] runs new ones.
+/// Fixed seeds; `./build seeds` runs new ones.
 class StoreScenarioTest {
 
     @ParameterizedTest

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Fixed seeds; [FreshSeedsTest] runs new ones.
+/// Fixed seeds; `./build seeds` runs new ones.
 class TransactionScenarioTest {
     private final Map<String, Integer> counts = new TreeMap<>();
 

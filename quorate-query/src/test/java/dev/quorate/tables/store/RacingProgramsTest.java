@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.quorate.sim.ApplicationScenario;
-import dev.quorate.sim.CommitSeed;
 import dev.quorate.sim.Report;
 import dev.quorate.sim.SimCluster;
 import java.util.Set;
@@ -12,10 +11,10 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// System properties: `sim.freshSeeds` (their number) and `sim.base` (the first one).
+/// System properties: `tables.seeds` (the number of seeds) and `test.seed` (the first one).
 @Tag("sized")
 @Tag("always")
-class TablesFreshSeedsTest {
+class RacingProgramsTest {
     private final Set<String> reached = new TreeSet<>();
     private final ApplicationScenario scenario =
             new ApplicationScenario() {
@@ -34,7 +33,7 @@ class TablesFreshSeedsTest {
         try {
             return scenario.run(seed);
         } catch (RuntimeException | AssertionError failure) {
-            throw new AssertionError("replay with -Dsim.freshSeeds=1 -Dsim.base=" + seed, failure);
+            throw new AssertionError("replay with -Dtables.seeds=1 -Dtest.seed=" + seed, failure);
         }
     }
 
@@ -70,8 +69,8 @@ class TablesFreshSeedsTest {
 
     @Test
     void racingProgramsLoseNoRowOrColumn() {
-        long first = CommitSeed.base();
-        for (long seed = first; seed < first + Long.getLong("sim.freshSeeds", 1); seed++) {
+        long first = Long.getLong("test.seed", 1);
+        for (long seed = first; seed < first + Long.getLong("tables.seeds", 1); seed++) {
             var _ = run(seed);
         }
     }

@@ -158,6 +158,9 @@ final class Attack {
     }
 
     private void search(Path mutated, String scenario, long firstSeed, int rounds) {
+        if (rounds == 0) {
+            return;
+        }
         if (!scenario.isEmpty()) {
             simulate(List.of(scenario), firstSeed, rounds * OWN_SEEDS);
             return;

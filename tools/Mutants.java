@@ -31,6 +31,9 @@ final class Mutants {
     /// The check that has last killed each mutant. It is tried first, which saves the search.
     private static final Path KILLERS = Path.of("tools/mutant-killers.txt");
 
+    /// In CI only the recorded killer is tried, because a search can take an hour.
+    private static final boolean IS_CI = System.getenv("CI") != null;
+
     /// What was asked for on the command line.
     ///
     /// @param isChosen whether the mutant of a name is tried
@@ -220,7 +223,7 @@ final class Mutants {
                                 mutant.file().toString(),
                                 mutant.scenario(),
                                 String.valueOf(options.firstSeed()),
-                                String.valueOf(options.rounds())));
+                                String.valueOf(IS_CI ? 0 : options.rounds())));
         print(mutant, System.nanoTime() - began, killer);
         remember(mutant, killer);
         return !killer.isEmpty();
@@ -231,7 +234,13 @@ final class Mutants {
                 "%-45s %5.1f s %s%n",
                 mutant.name(),
                 nanos / 1e9,
-                killer.isEmpty() ? "SURVIVED: " + mutant.description() : "killed by " + killer);
+                killer.isEmpty() ? survival(mutant) : "killed by " + killer);
+    }
+
+    private static String survival(Mutant mutant) {
+        return IS_CI
+                ? "SURVIVED its recorded killer; search for another: ./build mutants --named %s --killers save".formatted(mutant.name())
+                : "SURVIVED: " + mutant.description();
     }
 
     private synchronized void remember(Mutant mutant, String killer) throws IOException {

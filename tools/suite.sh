@@ -1,26 +1,16 @@
 #!/usr/bin/env bash
-# usage: tools/suite.sh all|commit|changed [--failed] [COMMIT]
+# usage: tools/suite.sh commit | all [--failed] | subject [--failed] [--no-mutants] SUBJECT...
 # For ./build and .ci/run: builds once, then runs lints, tests and mutants (dev.quorate.suite.Suite).
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
-home=$PWD/target/suite scope=("$1") accepted=same recompiles=true
-shift
-[ "${1:-}" != --failed ] || { accepted=any; shift; }
+home=$PWD/target/suite recompiles=true
+[ "$1" != commit ] || recompiles=false # .ci/run has just compiled
 git rev-parse HEAD >/dev/null || { echo "The full tier needs a Git clone, from which it builds earlier releases." >&2; exit 69; }
 
-# The hash of all files that Git does not ignore, committed or not.
+# The hashes of all files that Git does not ignore, committed or not: with the docs, and without.
 mkdir -p "$home"
-sources=$(export GIT_INDEX_FILE=$home/index && git read-tree HEAD && git add -A && git write-tree)
-case ${scope[0]}:$# in
-    all:0) ;;
-    commit:0) scope+=("$(git rev-list --count HEAD)") recompiles=false ;; # .ci/run has just compiled
-    changed:[01])
-        base=${1:-$(git merge-base HEAD '@{upstream}' 2>/dev/null || echo HEAD)}
-        git diff -z --name-only --no-renames "$base" "$sources" -- >"$home/changed"
-        [ -s "$home/changed" ] || { echo "Nothing differs from $base. Name an earlier commit: ./build changed COMMIT" >&2; exit 64; }
-        while IFS= read -r -d '' file; do scope+=("$file"); done <"$home/changed" ;;
-    *) echo "usage: ./build all [--failed] | changed [--failed] [COMMIT]" >&2; exit 64 ;;
-esac
+all=$(export GIT_INDEX_FILE=$home/index && git read-tree HEAD && git add -A && git write-tree)
+sources=$(export GIT_INDEX_FILE=$home/index && git rm -q -r -f --cached docs '*.md' && git write-tree)
 
 . .ci/programs.sh
 . tools/jdk.sh
@@ -43,4 +33,4 @@ fi
 
 trap 'echo "programs, build and parts: $SECONDS s"' EXIT
 "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "tests/checks/target/classes:$(cat tests/checks/target/test.classpath)" \
-    dev.quorate.suite.Suite "$sources" "$accepted" "${scope[@]}"
+    dev.quorate.suite.Suite "$sources" "$all" "$@"

@@ -6,14 +6,15 @@ on:
     tags: ['v*']
   pull_request:
   schedule:
-    - cron: '17 2 * * 0'
+    - cron: '17 2 * * 0' # everything
+    - cron: '17 3 * * *' # fresh seeds
   workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.ref }}-${{ github.event_name }}
+  group: ${{ github.ref }}-${{ github.event.schedule || github.event_name }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
@@ -32,7 +33,8 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-          cache: maven
+          # scheduled runs begin with an empty repository, as a newcomer does
+          cache: ${{ github.event_name != 'schedule' && 'maven' || '' }}
       - run: mvn -B verify
       - name: The README's first command and the tutorial, with real processes
         run: >-
@@ -80,10 +82,27 @@ jobs:
           init-shell: none
       - name: Lints, slow tests and mutants; everything once a week and for tags
         env:
-          SCOPE: ${{ (github.event_name == 'schedule' || github.ref_type == 'tag') && 'all' || 'commit' }}
+          SCOPE: ${{ (github.event.schedule == '17 2 * * 0' || github.ref_type == 'tag') && 'all' || 'commit' }}
         run: |
           git config --global --add safe.directory "$PWD"
           tools/suite.sh "$SCOPE"
+
+  fresh-seeds:
+    if: github.event.schedule == '17 3 * * *' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: ./build seeds 1h
+      - if: ${{ !cancelled() }}
+        run: ./build fuzz --seconds 20
 
   release:
     if: github.event_name != 'pull_request'

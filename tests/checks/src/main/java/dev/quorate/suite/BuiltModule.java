@@ -37,6 +37,12 @@ final class BuiltModule {
     private final String name;
     private final Path directory;
 
+    /// What decides the result of tests, beside their command.
+    ///
+    /// @param sources identifies the files that they read
+    /// @param properties further options of their JVM
+    record Inputs(String sources, List<String> properties) {}
+
     private BuiltModule(Element pom) {
         this.pom = pom;
         name = text(pom, "artifactId");
@@ -112,37 +118,49 @@ final class BuiltModule {
     }
 
     /// Runs the first tier's tests of classes, of which all or none are integration tests.
-    SuitePart quickTests(List<TaggedClass> classes) throws IOException {
-        return part(
-                classes.getFirst().isIntegrationTest() ? "first-tier-processes" : "first-tier",
-                classes,
-                "--exclude-tag=");
+    SuitePart quickTests(String label, List<TaggedClass> classes, Inputs inputs)
+            throws IOException {
+        return part(label, classes, "--exclude-tag=", inputs);
     }
 
     /// Runs the full tier's tests of a class.
-    SuitePart slowTests(TaggedClass type) throws IOException {
-        return part(type.simpleName(), List.of(type), "--include-tag=");
+    SuitePart slowTests(TaggedClass type, Inputs inputs) throws IOException {
+        return part(type.simpleName(), List.of(type), "--include-tag=", inputs);
     }
 
-    private SuitePart part(String label, List<TaggedClass> classes, String tagOption)
-            throws IOException {
-        boolean isPackaged = classes.getFirst().isIntegrationTest();
-        Element plugin = plugin(isPackaged ? "maven-failsafe-plugin" : "maven-surefire-plugin");
-        String options = text(plugin, "configuration", "argLine");
+    /// The command that runs a main class like this module's unit tests.
+    List<String> java(String mainClass) throws IOException {
+        List<String> command = jvm(plugin("maven-surefire-plugin"), "classes");
+        command.add(mainClass);
+        return command;
+    }
+
+    String name() {
+        return name;
+    }
+
+    private List<String> jvm(Element plugin, String main) throws IOException {
         List<String> command =
                 new ArrayList<>(
                         List.of(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "-ea"));
-        command.addAll(List.of(options.split("\\s+")));
+        command.addAll(List.of(text(plugin, "configuration", "argLine").split("\\s+")));
         descend(plugin, "configuration", "systemPropertyVariables")
                 .flatMap(BuiltModule::children)
                 .forEach(one -> command.add("-D" + one.getTagName() + "=" + one.getTextContent()));
-        Path jar = target(text(pom, "build", "finalName") + ".jar");
-        command.add("-cp");
-        command.add(
-                String.join(
-                        File.pathSeparator, classPath(isPackaged ? jar.toString() : "classes")));
+        command.addAll(List.of("-cp", String.join(File.pathSeparator, classPath(main))));
+        return command;
+    }
+
+    private SuitePart part(String label, List<TaggedClass> classes, String tagOption, Inputs inputs)
+            throws IOException {
+        boolean isPackaged = classes.getFirst().isIntegrationTest();
+        Element plugin = plugin(isPackaged ? "maven-failsafe-plugin" : "maven-surefire-plugin");
+        String options = text(plugin, "configuration", "argLine");
+        List<String> command =
+                jvm(plugin, isPackaged ? text(pom, "build", "finalName") + ".jar" : "classes");
+        command.addAll(inputs.properties());
         command.addAll(
                 List.of(
                         "org.junit.platform.console.ConsoleLauncher",
@@ -165,6 +183,7 @@ final class BuiltModule {
                 classes.stream().allMatch(type -> type.tags().contains("alone"))
                         ? Load.ALONE
                         : besideOthers,
+                inputs.sources(),
                 true);
     }
 

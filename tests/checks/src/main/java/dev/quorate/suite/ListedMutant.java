@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /// A mutant as its heading in `tools/mutants` names it.
 ///
-/// @param list the file that has it, from the repository's root
+/// @param list the name of its file, without `.txt`
 record ListedMutant(String name, String module, String list) {
     static List<ListedMutant> readAll(Path directory) throws IOException {
         List<ListedMutant> all = new ArrayList<>();
@@ -19,7 +19,13 @@ record ListedMutant(String name, String module, String list) {
                         .filter(line -> line.startsWith("=== "))
                         .map(line -> line.split(" +"))
                         .forEach(words ->
-                                all.add(new ListedMutant(words[1], words[2], list.toString())));
+                                all.add(
+                                        new ListedMutant(
+                                                words[1],
+                                                words[2],
+                                                list.getFileName()
+                                                        .toString()
+                                                        .replace(".txt", ""))));
             }
         }
         return all;

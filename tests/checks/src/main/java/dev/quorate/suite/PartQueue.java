@@ -17,7 +17,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -33,23 +32,20 @@ final class PartQueue {
     private static final Pattern RECORD = Pattern.compile("(\\S+) (-?\\d+) (\\d+) (\\d+)\n");
 
     private final Path home;
-    private final String sources;
     private final Consumer<String> out;
     private final Map<String, PartResult> results = new ConcurrentSkipListMap<>();
 
     /// @param home the directory for logs and records
-    /// @param sources identifies the present sources
-    PartQueue(Path home, String sources, Consumer<String> out) {
+    PartQueue(Path home, Consumer<String> out) {
         this.home = home.toAbsolutePath();
-        this.sources = sources;
         this.out = out;
     }
 
     /// Runs the parts that have not passed yet.
     ///
-    /// @param isAccepted whether a pass on these sources still counts
+    /// @param acceptsOlder whether a pass on other sources still counts
     /// @return the results of all parts, by name
-    Map<String, PartResult> run(List<SuitePart> parts, Predicate<String> isAccepted, int cpus)
+    Map<String, PartResult> run(List<SuitePart> parts, boolean acceptsOlder, int cpus)
             throws IOException, InterruptedException, ExecutionException {
         Queue<SuitePart> alone = new ConcurrentLinkedQueue<>();
         Queue<SuitePart> processes = new ConcurrentLinkedQueue<>();
@@ -57,7 +53,7 @@ final class PartQueue {
         Queue<SuitePart> computing = new ConcurrentLinkedQueue<>();
         for (SuitePart part : parts) {
             PartResult earlier = recorded(part);
-            if (earlier != null && isAccepted.test(earlier.sources())) {
+            if (earlier != null && (acceptsOlder || earlier.sources().equals(part.sources()))) {
                 results.put(part.name(), earlier);
             } else {
                 switch (part.load()) {
@@ -98,9 +94,9 @@ final class PartQueue {
                 if (result.hasPassed()) {
                     Files.writeString(
                             record(part),
-                            sources
+                            part.sources()
                                     + " "
-                                    + part.command().hashCode()
+                                    + identityOf(part)
                                     + " "
                                     + result.seconds()
                                     + " "
@@ -161,7 +157,6 @@ final class PartQueue {
         }
         return PartResult.of(
                 part,
-                sources,
                 Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds(),
                 hasEnded && process.exitValue() == 0,
                 Files.exists(report) ? Files.readString(report, StandardCharsets.ISO_8859_1) : "");
@@ -179,7 +174,7 @@ final class PartQueue {
     private @Nullable PartResult recorded(SuitePart part) throws IOException {
         Matcher line =
                 RECORD.matcher(Files.exists(record(part)) ? Files.readString(record(part)) : "");
-        return line.matches() && Integer.parseInt(line.group(2)) == part.command().hashCode()
+        return line.matches() && Integer.parseInt(line.group(2)) == identityOf(part)
                 ? new PartResult(
                         line.group(1),
                         Long.parseLong(line.group(3)),
@@ -187,6 +182,11 @@ final class PartQueue {
                         0,
                         0)
                 : null;
+    }
+
+    /// The command without its fresh seed, which changes with the sources.
+    private static int identityOf(SuitePart part) {
+        return String.join(" ", part.command()).replaceAll("seed[= ]\\d+", "").hashCode();
     }
 
     private Path record(SuitePart part) {

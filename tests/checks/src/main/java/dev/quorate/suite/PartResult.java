@@ -7,14 +7,13 @@ import java.util.regex.Pattern;
 /// @param sources identifies the sources on which it ran
 record PartResult(String sources, long seconds, long passed, long failed, long skipped) {
     /// @param report JUnit's XML report; empty if there is none
-    static PartResult of(
-            SuitePart part, String sources, long seconds, boolean hasSucceeded, String report) {
+    static PartResult of(SuitePart part, long seconds, boolean hasSucceeded, String report) {
         long ran = count(report, "testcase");
         long failed = count(report, "error|failure");
         long skipped = count(report, "skipped");
         boolean isBroken = !hasSucceeded || (part.hasTests() && ran == 0);
         return new PartResult(
-                sources,
+                part.sources(),
                 seconds,
                 ran - failed - skipped,
                 Math.max(failed, isBroken ? 1 : 0),

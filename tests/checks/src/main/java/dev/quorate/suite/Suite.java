@@ -1,5 +1,7 @@
 package dev.quorate.suite;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quorate.suite.SuitePart.Load;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -7,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +17,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 
 /// Plans a run, executes it and prints its summary. `tools/suite.sh` starts it in the repository's
 /// root, after the build.
@@ -30,73 +30,128 @@ public final class Suite {
     private static final Pattern FAILURE =
             Pattern.compile("^  JUnit Jupiter:|^    => |^ +dev\\.quorate\\.\\S+(Test|IT)\\.java:");
 
+    /// The fresh seeds of `./build all`. The events of `one-configuration` are cheap, and some of
+    /// its mutants need thousands of seeds.
+    private static final List<String> SEARCHES =
+            List.of("all --seeds 15 --events 300000", "one-configuration --events 3000000");
+
+    private final Subjects subjects;
     private final SuiteScope scope;
+    private final String code;
+    private final String codeAndDocs;
     private final List<SuitePart> parts = new ArrayList<>();
     private final List<String> leftOut = new ArrayList<>();
 
-    private Suite(SuiteScope scope) {
+    private Suite(Subjects subjects, SuiteScope scope, String code, String codeAndDocs) {
+        this.subjects = subjects;
         this.scope = scope;
+        this.code = code;
+        this.codeAndDocs = codeAndDocs;
     }
 
-    /// Takes `SOURCES same|any all|commit NUMBER|changed FILE...`. The second word says on which
-    /// sources an earlier pass counts.
+    /// Takes the hash of the sources without the docs, that with them, and the arguments of
+    /// `tools/suite.sh`.
     public static void main(String[] arguments)
             throws IOException, InterruptedException, ExecutionException {
-        String sources = arguments[0];
-        Suite suite =
-                new Suite(
-                        switch (arguments[2]) {
-                            case "all" -> new SuiteScope.All();
-                            case "commit" -> new SuiteScope.Commit(Integer.parseInt(arguments[3]));
-                            case "changed" ->
-                                    new SuiteScope.Changed(Stream.of(arguments).skip(3).toList());
-                            default ->
-                                    throw new IllegalArgumentException(
-                                            "unknown scope " + arguments[2]);
-                        });
+        Subjects subjects = Subjects.read(Path.of(""));
+        List<String> names = new ArrayList<>(List.of(arguments).subList(3, arguments.length));
+        boolean acceptsOlder = names.remove("--failed");
+        boolean hasMutants = !names.remove("--no-mutants");
+        subjects.requireKnown(names);
+        SuiteScope scope =
+                switch (arguments[2]) {
+                    case "all" -> new SuiteScope.All();
+                    case "commit" -> new SuiteScope.Commit();
+                    default -> new SuiteScope.OfSubjects(subjects, names, hasMutants);
+                };
+        Suite suite = new Suite(subjects, scope, arguments[0], arguments[1]);
+        if (!(scope instanceof SuiteScope.OfSubjects)) {
+            suite.addCommand("lints", Load.COMPUTES, List.of("./build", "check", "-T1"));
+        }
         suite.addTests();
-        suite.addCommand("lints", "./build", "check", "-T1");
         suite.addMutants();
-        PartQueue queue = new PartQueue(HOME, sources, IO::println);
+        PartQueue queue = new PartQueue(HOME, IO::println);
         Map<String, PartResult> results =
-                queue.run(
-                        suite.parts,
-                        earlier -> arguments[1].equals("any") || earlier.equals(sources),
-                        Runtime.getRuntime().availableProcessors());
-        suite.summarize(results, queue, sources);
-        System.exit(results.values().stream().allMatch(PartResult::hasPassed) ? 0 : 1);
+                queue.run(suite.parts, acceptsOlder, Runtime.getRuntime().availableProcessors());
+        suite.summarize(results, queue);
+        System.exit(
+                !results.isEmpty() && results.values().stream().allMatch(PartResult::hasPassed)
+                        ? 0
+                        : 1);
     }
 
     private void addTests() throws IOException {
-        Map<TaggedClass, SuitePart> slow = new LinkedHashMap<>();
+        int others = 0;
         // the modules that are built last have the longest tests, which should not start last
         for (BuiltModule module : BuiltModule.readAll(HOME.resolve("poms.xml")).reversed()) {
             List<TaggedClass> classes = module.discover();
-            for (List<TaggedClass> quick :
+            for (var quick :
                     classes.stream()
-                            .filter(type ->
-                                    type.hasQuickTests() && scope.hasQuickTests(type.module()))
-                            .collect(Collectors.groupingBy(TaggedClass::isIntegrationTest))
-                            .values()) {
-                parts.add(module.quickTests(quick));
+                            .filter(type -> type.hasQuickTests() && scope.hasQuickTests(type))
+                            .collect(
+                                    Collectors.groupingBy(
+                                            this::quickPartOf, TreeMap::new, Collectors.toList()))
+                            .entrySet()) {
+                parts.add(
+                        module.quickTests(
+                                quick.getKey(),
+                                quick.getValue(),
+                                inputsOf(quick.getValue().getFirst())));
             }
-            for (TaggedClass type : classes) {
-                if (type.hasSlowTests()) {
-                    slow.put(type, module.slowTests(type));
+            for (TaggedClass type : classes.stream().filter(TaggedClass::hasSlowTests).toList()) {
+                if (!type.isOf(subjects, subjects.names())) {
+                    throw new IOException(
+                            type.name() + " has slow tests: add it to tools/subjects.txt");
+                }
+                SuitePart part = module.slowTests(type, inputsOf(type));
+                if (scope.hasSlowTests(type)) {
+                    missingFor(type)
+                            .ifPresentOrElse(
+                                    need -> leftOut.add(part.name() + ", which needs " + need),
+                                    () -> parts.add(part));
+                } else {
+                    others++;
                 }
             }
-        }
-        List<TaggedClass> chosen = scope.slowTests(List.copyOf(slow.keySet()));
-        slow.forEach((type, part) -> {
-            if (chosen.contains(type)) {
-                missingFor(type)
-                        .ifPresentOrElse(
-                                need -> leftOut.add(part.name() + ", which needs " + need),
-                                () -> parts.add(part));
+            if (scope instanceof SuiteScope.All && module.name().equals("scenarios")) {
+                addSearches(module);
             }
-        });
-        if (chosen.size() < slow.size()) {
-            leftOut.add(slow.size() - chosen.size() + " slow test classes, which ./build all runs");
+        }
+        if (others > 0) {
+            leftOut.add(others + " slow test classes, which ./build subject and ./build all run");
+        }
+    }
+
+    private String quickPartOf(TaggedClass type) {
+        return "first-tier"
+                + (type.isIntegrationTest() ? "-processes" : "")
+                + (type.readsDocs(subjects) ? "-docs" : "");
+    }
+
+    private BuiltModule.Inputs inputsOf(TaggedClass type) {
+        return new BuiltModule.Inputs(
+                type.readsDocs(subjects) ? codeAndDocs : code,
+                scope instanceof SuiteScope.All
+                        ? List.of("-Dtest.seed=" + freshSeed(), "-Dfuzz.seconds=1")
+                        : List.of());
+    }
+
+    /// Follows from the sources, so that an interrupted run resumes with the same seeds.
+    private long freshSeed() {
+        return Long.parseLong(code, 0, 12, 16);
+    }
+
+    private void addSearches(BuiltModule scenarios) throws IOException {
+        for (String search : SEARCHES) {
+            List<String> command = scenarios.java("dev.quorate.kvsim.StoreSimMain");
+            command.add(
+                    command.indexOf("-cp"),
+                    "-Xmx" + Runtime.getRuntime().availableProcessors() + "g");
+            command.addAll(
+                    List.of(
+                            ("--keep-going --seed " + freshSeed() + " --scenario " + search)
+                                    .split(" ")));
+            addCommand("seeds." + search.substring(0, search.indexOf(' ')), Load.ALONE, command);
         }
     }
 
@@ -114,10 +169,11 @@ public final class Suite {
 
     private void addMutants() throws IOException {
         List<ListedMutant> all = ListedMutant.readAll(Path.of("tools/mutants"));
-        List<ListedMutant> chosen = scope.mutants(all);
-        if (chosen.size() < all.size()) {
-            addCommand("mutants.compile", "tools/mutants.sh", "--fit", "only");
-            leftOut.add(all.size() - chosen.size() + " mutants, which were only compiled");
+        List<ListedMutant> chosen = all.stream().filter(scope::has).toList();
+        if (scope instanceof SuiteScope.Commit) {
+            addCommand(
+                    "mutants.compile", Load.COMPUTES, List.of("tools/mutants.sh", "--fit", "only"));
+            leftOut.add(all.size() + " mutants, which were only compiled");
         }
         chosen.stream()
                 .sorted(Comparator.comparing(ListedMutant::module))
@@ -126,29 +182,24 @@ public final class Suite {
                 .forEach(names ->
                         addCommand(
                                 "mutants.from-" + names.getFirst(),
-                                "tools/mutants.sh",
-                                "--jobs",
-                                "1",
-                                "--named",
-                                String.join(",", names)));
+                                Load.COMPUTES,
+                                List.of(
+                                        "tools/mutants.sh",
+                                        "--jobs",
+                                        "1",
+                                        "--named",
+                                        String.join(",", names))));
     }
 
-    private void addCommand(String name, String... command) {
-        parts.add(
-                new SuitePart(
-                        name,
-                        Path.of("").toAbsolutePath(),
-                        List.of(command),
-                        Load.COMPUTES,
-                        false));
+    private void addCommand(String name, Load load, List<String> command) {
+        parts.add(new SuitePart(name, Path.of("").toAbsolutePath(), command, load, code, false));
     }
 
     private static List<String> lines(Path log) throws IOException {
         return new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList();
     }
 
-    private void summarize(Map<String, PartResult> results, PartQueue queue, String sources)
-            throws IOException {
+    private void summarize(Map<String, PartResult> results, PartQueue queue) throws IOException {
         List<String> failed =
                 results.entrySet().stream()
                         .filter(one -> !one.getValue().hasPassed())
@@ -165,7 +216,12 @@ public final class Suite {
         IO.println("\nTimes of the parts, which ran side by side:");
         seconds.forEach((name, sum) -> IO.println("%6d s  %s".formatted(sum, name)));
         long older =
-                results.values().stream().filter(one -> !one.sources().equals(sources)).count();
+                parts.stream()
+                        .filter(part ->
+                                !requireNonNull(results.get(part.name()))
+                                        .sources()
+                                        .equals(part.sources()))
+                        .count();
         if (older > 0) {
             leftOut.add(older + " parts, which have passed on earlier sources");
         }

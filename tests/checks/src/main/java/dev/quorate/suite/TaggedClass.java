@@ -19,6 +19,14 @@ record TaggedClass(String module, String name, Set<String> tags, boolean hasQuic
         return name.endsWith("IT");
     }
 
+    boolean isOf(Subjects subjects, List<String> names) {
+        return subjects.has(names, "tests", module + "/" + simpleName());
+    }
+
+    boolean readsDocs(Subjects subjects) {
+        return isOf(subjects, List.of(Subjects.DOCS));
+    }
+
     String simpleName() {
         return name.substring(name.lastIndexOf('.') + 1);
     }

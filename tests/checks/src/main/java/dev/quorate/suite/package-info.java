@@ -1,5 +1,5 @@
 /// Runs the lints, tests and mutants of a built checkout from one queue, for `./build all`,
-/// `./build changed` and `.ci/run`.
+/// `./build subject` and `.ci/run`.
 ///
 /// Start with [dev.quorate.suite.Suite]. Depends on JUnit only.
 @NullMarked

@@ -38,25 +38,36 @@ class PartQueueTest {
 
     @Test
     void aPartThatNeedsAllCpusRunsAfterTheOthers() throws Exception {
-        SuitePart alone = new SuitePart("a", directory, part("a", 0).command(), Load.ALONE, false);
+        SuitePart alone =
+                new SuitePart("a", directory, part("a", 0).command(), Load.ALONE, "", false);
 
         assertThat(ran(List.of(alone, part("b", 0)), "one")).isEqualTo("ba");
     }
 
     @Test
     void testsPassOnlyIfSomeRanAndNoneWasSkipped() {
-        SuitePart tests = new SuitePart("tests", directory, List.of(), Load.WAITS, true);
+        SuitePart tests = new SuitePart("tests", directory, List.of(), Load.WAITS, "", true);
         String one = "<testcase name='a'>\n";
-        assertThat(PartResult.of(tests, "", 0, true, one).hasPassed()).isTrue();
-        assertThat(PartResult.of(tests, "", 0, false, one).hasPassed()).isFalse();
+        assertThat(PartResult.of(tests, 0, true, one).hasPassed()).isTrue();
+        assertThat(PartResult.of(tests, 0, false, one).hasPassed()).isFalse();
         assertThat(List.of("", one + "<skipped/>", one + "<failure type='x'>"))
-                .noneMatch(report -> PartResult.of(tests, "", 0, true, report).hasPassed());
+                .noneMatch(report -> PartResult.of(tests, 0, true, report).hasPassed());
     }
 
     private String ran(List<SuitePart> parts, String sources) throws Exception {
         Path ran = Files.writeString(directory.resolve("ran"), "");
-        assertThat(new PartQueue(directory, sources, _ -> {}).run(parts, sources::equals, 1))
-                .hasSameSizeAs(parts);
+        List<SuitePart> present =
+                parts.stream()
+                        .map(one ->
+                                new SuitePart(
+                                        one.name(),
+                                        directory,
+                                        one.command(),
+                                        one.load(),
+                                        sources,
+                                        false))
+                        .toList();
+        assertThat(new PartQueue(directory, _ -> {}).run(present, false, 1)).hasSameSizeAs(parts);
         return Files.readString(ran);
     }
 
@@ -72,6 +83,7 @@ class PartQueueTest {
                         name,
                         Integer.toString(exitCode)),
                 Load.PROCESSES,
+                "",
                 false);
     }
 }

@@ -89,7 +89,7 @@ class TidyTest {
     /// Seeds that differ between two runs of the same sources. Only free ports may be random.
     private static final Pattern CHANGING_SEED =
             Pattern.compile(
-                    "rev-parse|(?<!Ports\\()new"
+                    "rev-[p]arse|(?<!Ports\\()new"
                         + " Random\\(\\)[;).,]|Random\\.current\\(\\);|shuffle\\(\\w+\\)|[sS]eed\\b.*System\\.(nano|current)");
 
     private static final Pattern VERSION_COMPARISON =

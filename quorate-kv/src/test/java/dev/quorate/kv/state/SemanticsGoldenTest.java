@@ -77,6 +77,9 @@ class SemanticsGoldenTest {
     /// The file of version 3 was made with another Lua engine, whose steps and addresses cannot be
     /// reproduced (ADR 25).
     private static String pinned(String transcript, int version) {
+        if (!file(version).equals(ownFile(version))) {
+            return transcript.replaceAll("entry=\\p{XDigit}+", "entry"); // it names its version
+        }
         return version > ClusterVersion.V3
                 ? transcript
                 : transcript

@@ -3,8 +3,10 @@ package dev.quorate.sim.history;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -13,6 +15,8 @@ import java.util.TreeSet;
 /// Searches the possible orders of the operations depth first, and skips combinations of completed
 /// operations and value that it has seen before (Wing and Gong 1993; Lowe 2017). Unanswered
 /// operations whose value was never observed are left out: no other operation can depend on them.
+/// Those that do the same, such as deletions, are interchangeable, and are tried only in the order
+/// of their calls.
 ///
 /// @see <a href="https://doi.org/10.1002/cpe.3928">Lowe, "Testing for linearizability", 2017</a>
 public final class LinearizabilityChecker {
@@ -65,6 +69,7 @@ public final class LinearizabilityChecker {
         List<Operation> relevant = withoutUnobserved(history);
         int answered = (int) relevant.stream().filter(Operation::isAnswered).count();
         Node head = linked(relevant);
+        int[] twins = earlierTwins(relevant);
         BitSet done = new BitSet(relevant.size());
         Set<State> seen = new HashSet<>();
         List<Node> taken = new ArrayList<>();
@@ -78,7 +83,14 @@ public final class LinearizabilityChecker {
             }
             if (at != head && at.isCall) {
                 Operation operation = relevant.get(at.operation);
-                if (operation.fits(value) && isNew(seen, done, at, operation.after(value))) {
+                boolean isUseful =
+                        operation.isAnswered()
+                                || (operation.after(value) != value
+                                        && (twins[at.operation] < 0
+                                                || done.get(twins[at.operation])));
+                if (isUseful
+                        && operation.fits(value)
+                        && isNew(seen, done, at, operation.after(value))) {
                     taken.add(at);
                     values.add(value);
                     value = operation.after(value);
@@ -107,6 +119,22 @@ public final class LinearizabilityChecker {
         return Verdict.UNDECIDED;
     }
 
+    /// For each unanswered operation, the last earlier one that does the same; -1 for none.
+    private static int[] earlierTwins(List<Operation> byCall) {
+        record Action(Operation.Kind kind, long argument, long expected) {}
+        Map<Action, Integer> last = new HashMap<>();
+        int[] twins = new int[byCall.size()];
+        for (int i = 0; i < twins.length; i++) {
+            Operation one = byCall.get(i);
+            Integer twin =
+                    one.isAnswered()
+                            ? null
+                            : last.put(new Action(one.kind(), one.argument(), one.expected()), i);
+            twins[i] = twin == null ? -1 : twin;
+        }
+        return twins;
+    }
+
     private static boolean isNew(Set<State> seen, BitSet done, Node call, long value) {
         BitSet with = (BitSet) done.clone();
         with.set(call.operation);
@@ -128,6 +156,7 @@ public final class LinearizabilityChecker {
                         operation.isAnswered()
                                 || (operation.kind() != Operation.Kind.READ
                                         && observed.contains(operation.argument())))
+                .sorted(Comparator.comparingLong(Operation::callNanos))
                 .toList();
     }
 

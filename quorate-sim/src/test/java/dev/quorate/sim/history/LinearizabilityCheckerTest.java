@@ -151,4 +151,21 @@ class LinearizabilityCheckerTest {
     private static Operation read(long value, long call, long end) {
         return new Operation(Kind.READ, 0, 0, value, call, end);
     }
+
+    /// Each subset of them would otherwise be a state of the search.
+    @Test
+    void manyUnansweredDeletionsAreDecided() {
+        List<Operation> history = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            history.add(new Operation(Operation.Kind.WRITE, 0, 0, 0, i, Long.MAX_VALUE));
+        }
+        for (int i = 1; i <= 40; i++) {
+            history.add(new Operation(Operation.Kind.WRITE, i, 0, 0, 100L * i, 100L * i + 1));
+        }
+        LinearizabilityChecker search = new LinearizabilityChecker(100_000);
+
+        assertThat(search.check(history)).isEqualTo(LinearizabilityChecker.Verdict.LINEARIZABLE);
+        history.add(new Operation(Operation.Kind.READ, 0, 0, 1, 5_000, 5_001));
+        assertThat(search.check(history)).isEqualTo(LinearizabilityChecker.Verdict.VIOLATED);
+    }
 }

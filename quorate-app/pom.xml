@@ -159,6 +159,19 @@
             </configuration>
           </execution>
           <execution>
+            <!-- optional libraries, which releases need only to compile -->
+            <id>released-optional-libraries</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson3.version}</version></artifactItem>
+                <artifactItem><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson3.version}</version></artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/released-optional</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
             <id>released-http-server</id>
             <phase>pre-integration-test</phase>
             <goals><goal>copy-dependencies</goal></goals>

@@ -8,7 +8,7 @@
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 commit=${1:?usage: tools/released.sh COMMIT}
-libraries=(quorate-app/target/{lib,released-lib})
+libraries=(quorate-app/target/{lib,released-lib,released-optional})
 
 fail() { echo "Release $commit cannot be built: $1" >&2; exit 69; }
 resolve() { git rev-parse --quiet --verify "$commit^{commit}" 2>/dev/null; }
@@ -22,7 +22,7 @@ hash=$(resolve) || fail "git finds no such commit here. Install git, and use a c
 # with the checksum of this script, so that a change of it rebuilds
 release=$PWD/target/released/${hash:0:12}-$(cksum <tools/released.sh | cut -d' ' -f1)
 [ ! -d "$release" ] || { echo "$release"; exit; }
-[ -d "${libraries[1]}" ] || fail "${libraries[1]} is missing. Run 'mvn verify -DskipTests' first."
+[ -d "${libraries[2]}" ] || fail "${libraries[2]} is missing. Run 'mvn verify -DskipTests' first."
 
 . tools/jdk.sh
 jdk=$(find_jdk)

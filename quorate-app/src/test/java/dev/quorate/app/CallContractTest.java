@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.api.NotYet;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.client.ConnectionState;
 import dev.quorate.client.QuorateClient;
@@ -81,6 +82,14 @@ class CallContractTest {
                             })
                     .onWrite(SlowFill.class, (purse, _) -> purse.set(slowly(purse.get() + 1)))
                     .onRead(SlowCount.class, (purse, _) -> slowly(purse.get()))
+                    .onRead(
+                            AwaitCoins.class,
+                            (purse, _) -> {
+                                if (purse.get() == 0) {
+                                    throw new NotYet();
+                                }
+                                return purse.get();
+                            })
                     .onRead(Show.class, (_, show) -> List.of(show.coin()));
     private static final Service<Fill, Void, Long> TILL = Json.service("till", Till::new);
     private static final Procedures PROCEDURES =
@@ -108,6 +117,8 @@ class CallContractTest {
     record SlowFill() implements Write<Long> {}
 
     record SlowCount() implements Read<Long> {}
+
+    record AwaitCoins() implements Read<Long> {}
 
     record Unhandled() implements Write<Long> {}
 
@@ -548,5 +559,16 @@ class CallContractTest {
             assertThatThrownBy(() -> shop.settings().get("hidden.a"))
                     .hasMessageStartingWith("NOPERM");
         }
+    }
+
+    /// They are more than the calls that a client has in flight.
+    @Test
+    void waitingReadsTakeNoRoomFromWrites() {
+        Recipient purse = Caller.CLIENT.purse("awaited");
+        List<CompletableFuture<Long>> reads =
+                Stream.generate(() -> purse.askAsync(new AwaitCoins())).limit(2_100).toList();
+
+        assertThat(purse.ask(new Fill(1))).isOne();
+        assertThat(reads).map(CompletableFuture::join).containsOnly(1L);
     }
 }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The client's side of one connection: its login, and its tagged commands.
 final class NodeConnection {
-    /// Well below the limit of a node, which would stop reading, and so ignore the probes.
+    /// For reads, and for other calls. Both are well below the limit of a node, which would stop
+    /// reading, and so ignore the probes.
     private static final int IN_FLIGHT_MAX = 256;
 
     /// A node runs 1,024 commands of a connection.
@@ -22,6 +23,7 @@ final class NodeConnection {
     private final ClientNetwork network;
     private final RespStream stream = new RespStream();
     private final Map<Long, Attempt> inFlight = new LinkedHashMap<>();
+    private int reads;
     private long lastTag;
     private int untaggedReplies;
 
@@ -45,6 +47,10 @@ final class NodeConnection {
         void replied(RespValue reply);
 
         void broke(String cause);
+
+        default boolean isRead() {
+            return false;
+        }
     }
 
     /// Opens the connection, logs in, and asks for `Q.INFO`.
@@ -84,8 +90,10 @@ final class NodeConnection {
         return untaggedReplies >= 2;
     }
 
-    boolean hasRoom() {
-        return inFlight.size() < (pool == ClientCommand.Pool.WAITS ? WAITS_MAX : IN_FLIGHT_MAX);
+    /// A read may wait for a change, so reads have a room of their own.
+    boolean hasRoomFor(ClientCommand command) {
+        int count = command.kind() == ClientCommand.Kind.READ ? reads : inFlight.size() - reads;
+        return count < (pool == ClientCommand.Pool.WAITS ? WAITS_MAX : IN_FLIGHT_MAX);
     }
 
     boolean isWaiting() {
@@ -97,6 +105,7 @@ final class NodeConnection {
             heardNanos = nowNanos;
         }
         inFlight.put(++lastTag, attempt);
+        reads += attempt.isRead() ? 1 : 0;
         List<String> words = new ArrayList<>(List.of("Q.TAG", Long.toString(lastTag)));
         words.addAll(command);
         network.send(id, RespStream.encode(words));
@@ -120,7 +129,9 @@ final class NodeConnection {
 
     /// Removes the command with a tag; null if there is none.
     @Nullable Attempt take(long tag) {
-        return inFlight.remove(tag);
+        Attempt attempt = inFlight.remove(tag);
+        reads -= attempt != null && attempt.isRead() ? 1 : 0;
+        return attempt;
     }
 
     /// Closes it, and returns the commands without a reply.
@@ -128,6 +139,7 @@ final class NodeConnection {
         network.close(id);
         List<Attempt> open = List.copyOf(inFlight.values());
         inFlight.clear();
+        reads = 0;
         return open;
     }
 }

@@ -89,7 +89,7 @@ final class NodeConnections {
             if (direct != null) {
                 return direct;
             }
-            connect(leader, command.pool());
+            connect(leader, command);
         }
         // retries go round all nodes; other commands stay with one, which keeps their order
         List<String> all = map.addresses();
@@ -106,7 +106,7 @@ final class NodeConnections {
             }
             ready = readyAt(address, command);
             if (ready == null && mayTryAnother(command.pool())) {
-                connect(address, command.pool());
+                connect(address, command);
             }
         }
         return ready;
@@ -151,11 +151,14 @@ final class NodeConnections {
     private static boolean isUsable(NodeConnection one, ClientCommand command) {
         return one.pool == command.pool()
                 && one.isReady()
-                && (one.hasRoom() || command.kind() == ClientCommand.Kind.SESSION);
+                && (one.hasRoomFor(command) || command.kind() == ClientCommand.Kind.SESSION);
     }
 
     /// Opens a connection, unless one to this address is being opened, or has just failed.
-    private void connect(String address, ClientCommand.Pool pool) {
+    private void connect(String address, ClientCommand command) {
+        ClientCommand.Pool pool = command.pool();
+        boolean mayWait =
+                pool == ClientCommand.Pool.WAITS || command.kind() == ClientCommand.Kind.READ;
         int count = 0;
         for (NodeConnection one : open.values()) {
             if (one.address.equals(address) && one.pool == pool) {
@@ -166,7 +169,7 @@ final class NodeConnections {
             }
         }
         Outage outage = outages.get(address);
-        if (count < (pool == ClientCommand.Pool.WAITS ? WAITING_PER_NODE_MAX : PER_NODE_MAX)
+        if (count < (mayWait ? WAITING_PER_NODE_MAX : PER_NODE_MAX)
                 && (outage == null || timers.nanos() - outage.retryNanos() >= 0)) {
             NodeConnection created =
                     new NodeConnection(++lastId, address, pool, settings.login(), network);

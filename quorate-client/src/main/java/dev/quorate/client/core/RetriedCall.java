@@ -263,6 +263,11 @@ public final class RetriedCall {
         }
 
         @Override
+        public boolean isRead() {
+            return command.kind() == ClientCommand.Kind.READ;
+        }
+
+        @Override
         public void broke(String cause) {
             inFlight.remove(connection);
             retry(cause, /* mayBeApplied= */ true);

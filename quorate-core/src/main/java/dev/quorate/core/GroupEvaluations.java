@@ -14,8 +14,10 @@ import dev.quorate.session.GroupEntry;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.SlotSet;
+import dev.quorate.types.VShardId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -207,10 +210,20 @@ final class GroupEvaluations {
                                     List.copyOf(discarded),
                                     inputs,
                                     timers == Timers.DUE,
-                                    turn.admission().growthRefusal(group.id()))));
+                                    turn.admission().growthRefusal(group.id()),
+                                    mayJoin(view.get()))));
             discarded.clear();
             timers = timers == Timers.DUE ? Timers.RUNNING : timers;
         }
+    }
+
+    /// An old routing table may still name a vShard that has left. The lane and apply know that
+    /// from the vShard's row, but would take one without a row for their own (rule G4).
+    private Predicate<VShardId> mayJoin(MetadataView known) {
+        GroupId id = group.id();
+        return vshard ->
+                ClusterFeature.GROUP_EFFECTS.isIn(known.version())
+                        && id.equals(known.routing().groupOf(vshard));
     }
 
     /// The marker is appended again if it was refused, as during the pause of a backup.
@@ -276,12 +289,19 @@ final class GroupEvaluations {
                 case Evaluation.Effect effect -> append(effect);
                 case Evaluation.Skipped(long requestId) ->
                         take(requestId).ifPresent(one -> group.append(one, one.proposal()));
+                case Evaluation.Locked(long requestId, SlotSet slots) ->
+                        take(requestId).ifPresent(one -> awaitSlots(one, slots));
                 case Evaluation.Rejected(long requestId, Outcome.Rejected outcome) ->
                         take(requestId).ifPresent(one -> requests.answer(one, outcome));
                 case Evaluation.TimersEnded(boolean needsTick) ->
                         endTimers(needsTick, done.tickAtMicros());
             }
         }
+    }
+
+    private void awaitSlots(Request request, SlotSet slots) {
+        request.metLock(slots, raft.nextStampMicros(turn.now()));
+        requests.retry(request);
     }
 
     /// Empty if the request has ended meanwhile.

@@ -314,6 +314,7 @@ public final class NodeCore {
             case NodeInput.EvaluatorMode(GroupId id, var mode) ->
                     onLane(id, group -> group.evaluatorMode(mode, metadata::view));
             case NodeInput.Evaluated done -> onLane(done.group(), group -> group.evaluated(done));
+            case NodeInput.Yielded(GroupId group) -> turn.emit(new NodeEffect.Resume(group));
             case NodeInput.QueryDetached(long requestId) -> requests.repeatRead(requestId);
             case NodeInput.SlotCrowded(GroupId group, int slot) -> transactions.drain(group, slot);
             case NodeInput.LocksChanged change ->

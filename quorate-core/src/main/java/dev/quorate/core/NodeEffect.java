@@ -94,6 +94,10 @@ public sealed interface NodeEffect {
     /// unless the state machine is closed first.
     record Evaluate(GroupId group, EvaluationBatch batch) implements ForStateMachine {}
 
+    /// Answers a [NodeInput.Yielded], and begins the next slice. It queues behind the other work of
+    /// the lane, which so gets its turn (rule G1).
+    record Resume(GroupId group) implements ForStateMachine {}
+
     /// Queries the state machine. Completed by [NodeInput.Answered] or [NodeInput.QueryFailed];
     /// after the deadline it needs no completion.
     ///

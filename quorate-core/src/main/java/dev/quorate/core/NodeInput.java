@@ -148,6 +148,10 @@ public sealed interface NodeInput {
     record Evaluated(GroupId group, long term, List<Evaluation> results, long tickAtMicros)
             implements NodeInput {}
 
+    /// The handlers of a group have used up their slice of its lane. They wait for a
+    /// [NodeEffect.Resume].
+    record Yielded(GroupId group) implements NodeInput {}
+
     /// The handler of a read has ended without an answer after it had left its lane: ask again.
     record QueryDetached(long requestId) implements NodeInput {}
 

@@ -516,6 +516,9 @@ final class Request {
                             new Age(entryMicros, 0),
                             null,
                             entry instanceof GroupEntry.Move ? slots.vshards().getFirst() : null);
+        } else if (need.lock() == null && !need.slots().containsAll(slots)) {
+            // another run of a transaction's body may use other slots
+            need = new LockGate.Need(need.slots().union(slots), need.age(), null, need.moving());
         }
     }
 

@@ -14,6 +14,9 @@ public final class EffectCommands {
     /// The second byte of a part of a large effect.
     public static final byte PART = 2;
 
+    /// The second byte of an effect that names several slots (rule G2). Its revision follows.
+    public static final byte EFFECT_OF_SLOTS = 3;
+
     /// After this command a group applies effects, and runs no handler at apply (rule E1).
     public static final Bytes MARKER = Bytes.wrap(new byte[] {PREFIX, 0});
 
@@ -29,11 +32,17 @@ public final class EffectCommands {
         return result == STALE;
     }
 
+    /// Whether a command is an effect that names several slots.
+    public static boolean hasSeveralSlots(Bytes command) {
+        return command.length() > 1 && command.at(0) == PREFIX && command.at(1) == EFFECT_OF_SLOTS;
+    }
+
     /// The revision of the effect that begins at an offset; 0 if there is none.
     public static long revisionAt(Bytes payload, int offset) {
         return payload.length() >= offset + 2 + Long.BYTES
                         && payload.at(offset) == PREFIX
-                        && payload.at(offset + 1) == EFFECT
+                        && (payload.at(offset + 1) == EFFECT
+                                || payload.at(offset + 1) == EFFECT_OF_SLOTS)
                 ? payload.asBuffer().getLong(offset + 2)
                 : 0;
     }

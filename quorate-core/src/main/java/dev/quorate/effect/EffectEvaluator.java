@@ -2,6 +2,7 @@ package dev.quorate.effect;
 
 import dev.quorate.types.Bytes;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,11 +33,25 @@ public interface EffectEvaluator {
     /// Whether [#run] has anything to do, now or later.
     boolean isBusy();
 
-    /// Runs the queued messages that need not wait, and collects the results of detached calls.
+    /// Runs queued messages for the rest of the present slice, and collects the results of detached
+    /// calls.
     ///
     /// @param isApplied whether the session write with an encoded key was applied
     /// @throws dev.quorate.boundary.CallDetached after [#detachCall]; the next call continues
     List<Evaluation> run(long nowNanos, Predicate<Bytes> isApplied);
+
+    /// Whether the handlers of writes, or those of reads, have used up their slice of the lane's
+    /// time. They continue after [#beginSlice] (rule G1).
+    boolean hasUsedSlice();
+
+    /// Gives the lane's time to the next callers.
+    void beginSlice();
+
+    /// Whether the present slice has time for the handler of a read.
+    boolean mayRead();
+
+    /// The caller of a query that runs a handler; empty for other queries.
+    OptionalLong callerOf(Bytes query);
 
     /// Precedes each query.
     ///

@@ -11,6 +11,7 @@ import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeEffect.Query;
 import dev.quorate.core.NodeInput;
 import dev.quorate.effect.EffectEvaluator;
+import dev.quorate.effect.FairQueue;
 import dev.quorate.gather.ViewBorrower;
 import dev.quorate.query.GroupState;
 import dev.quorate.read.ExportRequest;
@@ -31,6 +32,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -55,6 +58,12 @@ final class QueryRunner {
     // the rest of a repetition, which another thread continues after a handler was detached
     private final ArrayDeque<Query> repeating = new ArrayDeque<>();
     private long repeatAtNanos;
+    // reads that wait for a slice, and their machine; a worker with an evaluator serves one group
+    private final FairQueue<Read> deferred = new FairQueue<>();
+    private @Nullable OpenMachine deferring;
+
+    /// @param isRepeated whether it has waited for a change
+    private record Read(Query query, boolean isRepeated) {}
 
     QueryRunner(MachineWorkers node) {
         this.node = node;
@@ -63,13 +72,57 @@ final class QueryRunner {
 
     /// Answers a query from an open machine, now or later.
     void run(Query query, OpenMachine open, long wallMicros) {
-        if (!answer(query, open, wallMicros, /* isRepeated= */ false)) {
-            if (!node.waitingQueries.admit()) {
-                refuse(query, Code.OVERLOADED, "too many queries wait for a change");
-                return;
-            }
-            waiting.computeIfAbsent(query.group(), _ -> new ArrayList<>()).add(query);
+        runInTurn(new Read(query, /* isRepeated= */ false), open, wallMicros);
+    }
+
+    /// Runs a query, unless its handler must wait for its caller's turn (rule G1).
+    private void runInTurn(Read read, OpenMachine open, long wallMicros) {
+        EffectEvaluator evaluator = open.evaluator();
+        OptionalLong caller =
+                evaluator != null
+                                && (!deferred.isEmpty() || !evaluator.mayRead())
+                                && read.query().query() instanceof GroupQuery.Application(Bytes own)
+                        ? evaluator.callerOf(own)
+                        : OptionalLong.empty();
+        if (caller.isPresent()) {
+            deferred.add(caller.getAsLong(), read);
+            deferring = open;
+        } else {
+            runNow(read, open, wallMicros);
         }
+    }
+
+    private void runNow(Read read, OpenMachine open, long wallMicros) {
+        Query query = read.query();
+        if (answer(query, open, wallMicros, read.isRepeated())) {
+            return;
+        }
+        if (read.isRepeated()) {
+            keep(query);
+        } else if (node.waitingQueries.admit()) {
+            waiting.computeIfAbsent(query.group(), _ -> new ArrayList<>()).add(query);
+        } else {
+            refuse(query, Code.OVERLOADED, "too many queries wait for a change");
+        }
+    }
+
+    /// Runs deferred reads for the rest of the slice.
+    private void runDeferred(Moment now) {
+        OpenMachine open = deferring;
+        while (open != null
+                && !deferred.isEmpty()
+                && Objects.requireNonNull(open.evaluator()).mayRead()) {
+            Read next = deferred.remove();
+            // the core has answered a late one
+            if (now.nanos() - next.query().deadlineNanos() < 0) {
+                runNow(next, open, now.wallMicros());
+            }
+        }
+    }
+
+    /// A slice has ended.
+    void endTurn() {
+        deferred.endTurn();
     }
 
     /// Refuses a query; the sentence continues "g1 cannot answer the query: ".
@@ -85,6 +138,10 @@ final class QueryRunner {
         for (Query query : remove(group)) {
             refuse(query, Code.OVERLOADED, why);
         }
+        while (!deferred.isEmpty()) {
+            refuse(deferred.remove().query(), Code.OVERLOADED, why);
+        }
+        deferring = null;
     }
 
     /// The group's state has changed: its waiting queries may have an answer.
@@ -94,7 +151,7 @@ final class QueryRunner {
         }
     }
 
-    /// Repeats the waiting queries of changed groups if that is due.
+    /// Runs deferred reads, and repeats the waiting queries of changed groups if that is due.
     ///
     /// @param machines the open machine of a group; null if there is none
     /// @return nanoseconds until the next call is due; [Long#MAX_VALUE] for never
@@ -109,6 +166,7 @@ final class QueryRunner {
                 changed.add(query.group());
             }
         }
+        runDeferred(now);
         if (changed.isEmpty()) {
             return Long.MAX_VALUE;
         }
@@ -131,10 +189,7 @@ final class QueryRunner {
     private void repeat(GroupId group, OpenMachine open, long wallMicros) {
         repeating.addAll(remove(group));
         while (!repeating.isEmpty()) {
-            Query query = repeating.remove();
-            if (!answer(query, open, wallMicros, /* isRepeated= */ true)) {
-                keep(query);
-            }
+            runInTurn(new Read(repeating.remove(), /* isRepeated= */ true), open, wallMicros);
         }
     }
 

@@ -30,6 +30,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -87,6 +88,8 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private boolean hasApplied;
     // of the open machine; a worker with an evaluator serves one group
     private volatile @Nullable EffectEvaluator evaluator;
+    // whether the core owes that evaluator a Resume
+    private boolean hasYielded;
     private volatile String trouble = "";
     private volatile boolean hasUnshardedMachine;
 
@@ -142,6 +145,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         long pollNanos = evaluator == null ? Long.MAX_VALUE : evaluate();
         long flushNanos = Math.min(pollNanos, flushIfDue(now));
         long waitNanos = Math.min(flushNanos, queries.repeat(now, machines::get));
+        if (evaluator != null) {
+            yieldIfDue();
+        }
         if (!closing.isEmpty()) {
             waitNanos = Math.min(waitNanos, ClosingMachines.POLL_NANOS);
         }
@@ -172,6 +178,23 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             }
         }
         return Long.MAX_VALUE;
+    }
+
+    /// Ends the slice of the handlers, so that entries and other reads get the lane (rule G1).
+    private void yieldIfDue() {
+        for (Map.Entry<GroupId, OpenMachine> one : machines.entrySet()) {
+            EffectEvaluator own = one.getValue().evaluator();
+            if (!hasYielded && own != null && own.hasUsedSlice()) {
+                hasYielded = true;
+                completions.post(new NodeInput.Yielded(one.getKey()));
+            }
+        }
+    }
+
+    private void beginSlice() {
+        hasYielded = false;
+        Optional.ofNullable(evaluator).ifPresent(EffectEvaluator::beginSlice);
+        queries.endTurn();
     }
 
     /// The failures of handlers are results; this one is the engine's.
@@ -221,7 +244,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                 return; // the retries flush
             } else if (effect instanceof Drop) {
                 abandon(effect.group(), waiting); // dropping the state may free space
-            } else if (!(effect instanceof Query || effect instanceof NodeEffect.Inspect)) {
+            } else if (!(effect instanceof Query
+                    || effect instanceof NodeEffect.Inspect
+                    || effect instanceof NodeEffect.Resume)) {
                 waiting.add(effect);
                 return;
             }
@@ -244,6 +269,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                     opened(group).submit(batch);
                 }
             }
+            case NodeEffect.Resume _ -> beginSlice();
             case CopyShard copy -> copy(copy);
             case NodeEffect.Inspect request ->
                     inspections.inspect(request, machines.get(request.group()));
@@ -417,6 +443,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         created.logTo(code.in(group));
         onOpen.accept(group, created);
         evaluator = created instanceof EffectEvaluator.Source source ? source.evaluator() : null;
+        hasYielded = false;
         if (!(created instanceof ShardedStateMachine)) {
             hasUnshardedMachine = true;
         }

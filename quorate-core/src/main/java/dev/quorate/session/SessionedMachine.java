@@ -432,9 +432,11 @@ public final class SessionedMachine {
         return shards.notWritable(vshardsOf(write));
     }
 
+    /// An effect over several slots names the vShard of its key, and others (rule G4).
     private List<VShardId> vshardsOf(SessionCommand write) {
         int vshard = write.key().vShard();
-        if (vshard >= 0 && vshard < VShardId.COUNT) {
+        boolean namesOthers = hasEffects && EffectCommands.hasSeveralSlots(write.command());
+        if (vshard >= 0 && vshard < VShardId.COUNT && !namesOthers) {
             return List.of(new VShardId(vshard));
         }
         return machine instanceof ShardedStateMachine sharded

@@ -158,7 +158,12 @@ public enum ClusterFeature {
     OUTBOX(ClusterVersion.V6),
     /// Restores that keep the results of session writes. Before, a write that is retried after a
     /// restore into its own cluster is applied again.
-    RESULTS_ACROSS_RESTORES(ClusterVersion.V6);
+    RESULTS_ACROSS_RESTORES(ClusterVersion.V6),
+    /// Effects over several slots of a group. Before, such transactions and all deliveries of
+    /// messages take locks.
+    GROUP_EFFECTS(ClusterVersion.V7),
+    /// Messages to entities that name their caller. Before, all callers share one turn on a lane.
+    NAMED_CALLERS(ClusterVersion.V7);
 
     private final int since;
 

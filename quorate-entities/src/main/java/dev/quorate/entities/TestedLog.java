@@ -82,9 +82,11 @@ final class TestedLog implements TestedOutbox.Log {
                                 new EvaluationBatch.Input(1, Bytes.EMPTY, message, Long.MAX_VALUE));
         EffectEvaluator evaluator = machine.evaluator();
         evaluator.submit(
-                new EvaluationBatch(1, stampMicros, List.of(), inputs, message == null, null));
+                new EvaluationBatch(
+                        1, stampMicros, List.of(), inputs, message == null, null, _ -> false));
         Bytes result = Bytes.EMPTY;
         while (evaluator.isBusy()) {
+            evaluator.beginSlice();
             for (Evaluation evaluation : evaluator.run(0, _ -> false)) {
                 switch (evaluation) {
                     case Evaluation.Effect effect -> {
@@ -101,7 +103,7 @@ final class TestedLog implements TestedOutbox.Log {
                     }
                     case Evaluation.Rejected rejected ->
                             throw new RejectedException(rejected.outcome());
-                    case Evaluation.Skipped _ ->
+                    case Evaluation.Skipped _, Evaluation.Locked _ ->
                             throw new IllegalStateException("a tester has no locks");
                 }
             }

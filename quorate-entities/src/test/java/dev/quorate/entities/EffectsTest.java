@@ -18,8 +18,16 @@ import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.message.Write;
+import dev.quorate.raft.Entry;
+import dev.quorate.session.EntryResult;
+import dev.quorate.session.SessionCommand;
+import dev.quorate.session.SessionKey;
+import dev.quorate.session.SessionedMachine;
+import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.SlotSet;
+import dev.quorate.types.VShardId;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,7 +148,9 @@ class EffectsTest {
                                 List.of(discarded),
                                 List.of(input),
                                 false,
-                                growthRefusal));
+                                growthRefusal,
+                                _ -> false));
+        leader.evaluator().beginSlice();
         return leader.evaluator().run(0, _ -> false).getFirst();
     }
 
@@ -271,7 +281,7 @@ class EffectsTest {
                                             return note.set(new Note(99, "")).count();
                                         }))
                         .inMemory();
-        host.simulate(RowEffect.PART_BYTES, _ -> {}); // it never ends
+        host.simulate(RowEffect.PART_BYTES, _ -> {}, () -> 0); // it never ends
         leader.close();
         leader = host.open(GROUP);
         assertThat(leader.apply(log)).hasSize(1);
@@ -344,5 +354,71 @@ class EffectsTest {
         assertThat(reply(apply(evaluate(new EntityRequest.Delete("note", "k").encode()))))
                 .isEqualTo("true");
         assertThat(ask(new Add(1))).isEqualTo("1");
+    }
+
+    private Bytes effectOf(RowEffect.Slot... slots) {
+        Revision revision = new Revision(slots[0].number(), micros + 1);
+        return new RowEffect(revision, List.of(slots), Bytes.utf8("done"), List.of())
+                .encode(1, RowEffect.PART_BYTES)
+                .command();
+    }
+
+    private boolean isApplied(RowEffect.Slot... slots) {
+        return !EffectCommands.isStale(apply(effectOf(slots), 0));
+    }
+
+    @Test
+    void anEffectChangesTheRevisionsOfAllSlotsThatItWritesAndOfNoOther() {
+        assertThat(
+                        isApplied(
+                                new RowEffect.Slot(1, 0, false),
+                                new RowEffect.Slot(20, 0, true),
+                                new RowEffect.Slot(40, 0, true)))
+                .isTrue();
+        long revision = micros;
+
+        assertThat(isApplied(new RowEffect.Slot(1, 0, true), new RowEffect.Slot(40, 0, false)))
+                .isFalse();
+        assertThat(
+                        isApplied(
+                                new RowEffect.Slot(1, 0, true),
+                                new RowEffect.Slot(20, revision, false),
+                                new RowEffect.Slot(40, revision, false)))
+                .isTrue();
+    }
+
+    /// Apply checks the locks and moves of these.
+    @Test
+    void anEffectConcernsAlsoTheSlotsThatItOnlyReads() {
+        Bytes effect = effectOf(new RowEffect.Slot(1, 0, true), new RowEffect.Slot(40, 0, false));
+
+        assertThat(leader.slotsOf(effect)).isEqualTo(SlotSet.of(1, 40));
+        assertThat(leader.vshardsOf(effect)).containsExactly(new VShardId(0), new VShardId(2));
+    }
+
+    @Test
+    void aSessionsEffectIsRefusedIfAnotherVShardThanThatOfItsKeyIsFrozen() {
+        SessionKey key = new SessionKey(0, 1, 2, 3, 2 * micros);
+        Bytes effect = effectOf(new RowEffect.Slot(1, 0, true), new RowEffect.Slot(40, 0, true));
+        Bytes freeze = new ShardChange.Freeze(new VShardId(2), 1, 2).encode();
+
+        List<EntryResult> results =
+                new SessionedMachine(leader)
+                        .apply(
+                                List.of(
+                                        new Entry(
+                                                1,
+                                                2,
+                                                micros + 1,
+                                                Entry.Kind.SESSION_COMMAND,
+                                                freeze),
+                                        new Entry(
+                                                1,
+                                                3,
+                                                micros + 2,
+                                                Entry.Kind.SESSION_COMMAND,
+                                                new SessionCommand(key, effect).encode())));
+
+        assertThat(results.getLast()).isInstanceOf(EntryResult.Moved.class);
     }
 }

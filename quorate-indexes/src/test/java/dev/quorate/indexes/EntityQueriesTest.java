@@ -14,6 +14,7 @@ import dev.quorate.entity.Sorted;
 import dev.quorate.message.Write;
 import dev.quorate.node.Queries;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.TransactionClient;
 import dev.quorate.node.health.Problem;
 import dev.quorate.query.Receipt;
 import dev.quorate.tables.Column;
@@ -454,5 +455,17 @@ class EntityQueriesTest {
         write(Map.of("k8", new Replace(item("n7", ""))));
         awaitLookup("n7", "k7", "k8");
         awaitProblem(Problem.Kind.INDEX_FAILED, "");
+    }
+
+    /// It would wait for the transaction's own locks, and all other queries with it.
+    @Test
+    void aQueryInsideATransactionIsRefusedAtOnce() {
+        TransactionClient transactions = node.transactionClient().withDeadline(LIMIT);
+
+        for (List<String> keys : List.of(List.of("ada"), List.of("ada", "bob"))) {
+            assertThatThrownBy(() -> transactions.transact(keys, _ -> search("any")))
+                    .hasMessageContaining("run it before the transaction");
+        }
+        assertThat(search("any")).isEmpty();
     }
 }

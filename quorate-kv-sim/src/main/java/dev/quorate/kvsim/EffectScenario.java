@@ -6,6 +6,8 @@ import dev.quorate.entity.Entity;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.StoreMachine;
+import dev.quorate.kvsim.entities.GroupLists;
+import dev.quorate.kvsim.entities.LaneBursts;
 import dev.quorate.kvsim.entities.RandomEntity;
 import dev.quorate.kvsim.entities.RandomEntityClients;
 import dev.quorate.kvsim.entities.SimEntities;
@@ -33,7 +35,13 @@ public enum EffectScenario implements CountingScenario {
     /// may replay them.
     EFFECTS_UPGRADE,
     /// [SlotLedgers] instead: transactions that are effects (rules E14 and E15).
-    EFFECTS_SLOT;
+    EFFECTS_SLOT,
+
+    /// [GroupLists] instead: transactions over several slots (rules G2 to G7).
+    EFFECTS_GROUP,
+
+    /// [LaneBursts] instead: callers take turns (rule G1).
+    EFFECTS_BURST;
 
     @Override
     public String label() {
@@ -42,9 +50,15 @@ public enum EffectScenario implements CountingScenario {
 
     @Override
     public Map<String, Integer> playCounting(SimCluster cluster) {
-        if (this == EFFECTS_SLOT) {
-            return new SlotLedgers(cluster).play();
-        }
+        return switch (this) {
+            case EFFECTS, EFFECTS_UPGRADE -> playRandomHandlers(cluster);
+            case EFFECTS_SLOT -> new SlotLedgers(cluster).play();
+            case EFFECTS_GROUP -> new GroupLists(cluster).play();
+            case EFFECTS_BURST -> new LaneBursts(cluster).play();
+        };
+    }
+
+    private Map<String, Integer> playRandomHandlers(SimCluster cluster) {
         List<SimEntities> created = new ArrayList<>(1);
         RandomEntity handlers =
                 new RandomEntity(cluster.random(), () -> created.getFirst().detachHandler());
@@ -101,13 +115,9 @@ public enum EffectScenario implements CountingScenario {
     }
 
     private static void upgrade(SimEntities program) {
-        SimCluster cluster = program.cluster;
-        for (int node = 1; node <= cluster.config().nodes(); node++) {
-            cluster.storm(0.1);
-            program.installLatest(new NodeId(node));
-        }
-        cluster.awaitUpgrade();
-        cluster.await("the end of replayed handlers", ClusterRest.LIMIT, () -> replaying(program));
+        program.upgradeNodes();
+        program.cluster.await(
+                "the end of replayed handlers", ClusterRest.LIMIT, () -> replaying(program));
     }
 
     /// What `health` reports: a node that is down, or a replica that may replay handlers.

@@ -207,11 +207,16 @@ public final class EntityClient {
                         .gather(host.sizesOfGroups(), 0L);
     }
 
+    /// Encodes a request of this node.
+    Bytes encode(EntityRequest request) {
+        return request.encode(EntityRequest.Caller.of(node.id()), cluster.version());
+    }
+
     CompletableFuture<Outcome> read(EntityRequest request, ReadLevel level, Duration limit) {
         return cluster.shards()
                 .ask(
                         KeySlot.vshardOfSlot(request.slot()),
-                        request.encode(),
+                        encode(request),
                         level,
                         limit,
                         Reach.FORWARD);

@@ -152,7 +152,7 @@ public final class EntityRef implements Recipient {
                             if (!call.handler().isWrite()) {
                                 return client.read(call.request(), options.level, left);
                             }
-                            Bytes entry = call.request().encode();
+                            Bytes entry = client.encode(call.request());
                             return id == null
                                     ? client.session.submit(vshard, entry, left)
                                     : client.session.submitOnce(id, vshard, entry, left);

@@ -5,6 +5,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.gather.CallEndpoint;
 import dev.quorate.gather.QueryReply;
 import dev.quorate.gather.QueryRequest;
+import dev.quorate.node.boundary.HandlerScope;
 import dev.quorate.node.call.BodyScope;
 import dev.quorate.node.call.view.OpenSnapshot;
 import dev.quorate.node.query.BuiltInQueries;
@@ -384,7 +385,8 @@ public final class Queries {
 
     /// Runs an operation on one node.
     public <Q, P> P call(NodeId node, NodeOperation<Q, P> operation, Q request) {
-        try (RunningQuery query = begin(operation.name(), deadlineNanos(Shards.DEFAULT_DEADLINE))) {
+        try (RunningQuery query =
+                beginCall(operation.name(), deadlineNanos(Shards.DEFAULT_DEADLINE))) {
             var work = new QueryRequest.OnNode(query.named(operation, request));
             while (true) {
                 try {
@@ -408,7 +410,8 @@ public final class Queries {
     public <Q, P> Map<NodeId, P> callEach(
             Collection<NodeId> nodes, NodeOperation<Q, P> operation, Q request) {
         Map<NodeId, P> results = new TreeMap<>();
-        try (RunningQuery query = begin(operation.name(), deadlineNanos(Shards.DEFAULT_DEADLINE))) {
+        try (RunningQuery query =
+                beginCall(operation.name(), deadlineNanos(Shards.DEFAULT_DEADLINE))) {
             var work = new QueryRequest.OnNode(query.named(operation, request));
             Map<NodeId, CompletableFuture<RunningQuery.Answer>> calls = new TreeMap<>();
             nodes.forEach(node -> calls.put(node, query.call(node, work)));
@@ -592,7 +595,19 @@ public final class Queries {
         }
     }
 
+    /// Begins a query that reads vShards.
     private RunningQuery begin(String name, long deadlineNanos) {
+        HandlerScope.requireOutside();
+        boolean waitsForLocks =
+                options.level instanceof ReadLevel.Linearizable
+                        || options.level instanceof ReadLevel.Lease;
+        if (waitsForLocks && options.snapshot == null) {
+            BodyScope.requireUnlocked(options.vshards);
+        }
+        return beginCall(name, deadlineNanos);
+    }
+
+    private RunningQuery beginCall(String name, long deadlineNanos) {
         requireSnapshot();
         return host.begin(name, options, deadlineNanos);
     }

@@ -10,6 +10,7 @@ import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.SlotSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -18,9 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One run of a message or timer on the leader. It uses nothing of the lane but its [LaneCall], so
 /// it may end on another thread.
-///
-/// @param expected the revision of the slot on which it runs
-record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long expected, long micros) {
+record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long micros) {
 
     /// The end of a transaction that must take locks.
     static final Ending NEEDS_LOCKS =
@@ -39,6 +38,9 @@ record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long expected, 
 
     record Rejected(Outcome.Rejected outcome) implements Ending {}
 
+    /// A transaction must wait until these slots are free (rule G6).
+    record MetLock(SlotSet slots) implements Ending {}
+
     private EntityWrites writes() {
         return new EntityWrites(handlers, draft, Handlers.Place.LEADER, notes);
     }
@@ -54,11 +56,12 @@ record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long expected, 
     }
 
     /// Runs the body of a transaction.
-    Ending transact(int slot, Function<EntityHost.Copy, @Nullable Bytes> body) {
-        Bytes result = new SlotCopy(handlers, notes, draft, slot).run(body);
-        return result == null
-                ? NEEDS_LOCKS
-                : new Changed(draft.effect(expected, result), draft.changes());
+    Ending transact(Function<EntityHost.Copy, @Nullable Bytes> body) {
+        Bytes result = new GroupCopy(handlers, notes, draft).run(body);
+        if (draft.slots().obstacle() instanceof UsedSlots.Locked(int slot)) {
+            return new MetLock(draft.slots().toSet().union(SlotSet.of(slot)));
+        }
+        return result == null ? NEEDS_LOCKS : new Changed(draft.effect(result), draft.changes());
     }
 
     /// Changes an item of an outbox.
@@ -94,13 +97,13 @@ record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long expected, 
 
     Ending fire(EntityName name) {
         writes().fireTimer(name, micros);
-        return new Changed(draft.effect(expected, Bytes.EMPTY), draft.changes());
+        return new Changed(draft.effect(Bytes.EMPTY), draft.changes());
     }
 
     /// Ends a timer whose handler cannot run.
     Ending postpone(EntityName name, EntityException cause) {
         var _ = writes().postpone(name, micros, cause);
-        return new Changed(draft.effect(expected, Bytes.EMPTY), draft.changes());
+        return new Changed(draft.effect(Bytes.EMPTY), draft.changes());
     }
 
     /// Ends a message without changes, and so without a result for its idempotency key.
@@ -110,6 +113,6 @@ record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long expected, 
     }
 
     private Ending ended(EntityResult result) {
-        return new Changed(draft.effect(expected, result.encode()), draft.changes());
+        return new Changed(draft.effect(result.encode()), draft.changes());
     }
 }

@@ -6,6 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The handlers of a node that have left their lanes and still run. Java cannot stop a thread, so
@@ -29,6 +30,9 @@ final class DetachedCalls {
     /// Runs the handlers of scans, deliveries and tasks; a simulator runs them at once.
     volatile Executor threads = THREADS;
 
+    /// Measures the time that handlers take on their lanes; a simulator has its own.
+    volatile LongSupplier clock = System::nanoTime;
+
     void add(LaneCall call) {
         running.add(call);
     }
@@ -37,7 +41,23 @@ final class DetachedCalls {
         running.remove(call);
     }
 
-    /// Why a handler must not start; null if it may.
+    /// Whether a further call of this class may begin, and so may need a thread. Otherwise it must
+    /// be tried again later (rule G1).
+    boolean hasRoomFor(LaneCall.Subject subject) {
+        return running.isEmpty()
+                || running.stream()
+                                .filter(call -> call.subject.what().equals(subject.what()))
+                                .count()
+                        < THREADS_MAX;
+    }
+
+    /// Why calls without room are refused.
+    static String whyFull(LaneCall.Subject subject) {
+        return "the leader already runs %d slow handlers for %s; try again later"
+                .formatted(THREADS_MAX, subject.what());
+    }
+
+    /// Why a handler fails without starting, because earlier ones hang; null if it may start.
     @Nullable EntityException refusal(LaneCall.Subject subject) {
         int threads = 0;
         int spinning = 0;
@@ -45,7 +65,7 @@ final class DetachedCalls {
             if (call.isAbandoned() && call.subject.equals(subject)) {
                 return refusal(subject, "an earlier call for this key");
             }
-            if (call.subject.what().equals(subject.what())) {
+            if (call.isAbandoned() && call.subject.what().equals(subject.what())) {
                 threads++;
                 spinning += call.isSpinning() ? 1 : 0;
             }

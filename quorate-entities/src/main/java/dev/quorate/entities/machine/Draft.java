@@ -32,7 +32,7 @@ final class Draft implements EntityStore {
     private final Rows rows;
     private final RowSource before;
     private final RowSource source;
-    private final int slot;
+    private final UsedSlots slots;
     private final long micros;
     private final @Nullable String growthRefusal;
     private final NavigableMap<Bytes, Optional<Bytes>> changes = new TreeMap<>(RowOrder.UNSIGNED);
@@ -48,13 +48,22 @@ final class Draft implements EntityStore {
 
     /// @param before the rows on which the call runs
     /// @param micros the call's log time
-    Draft(Rows rows, RowSource before, int slot, long micros, @Nullable String growthRefusal) {
+    Draft(
+            Rows rows,
+            RowSource before,
+            UsedSlots slots,
+            long micros,
+            @Nullable String growthRefusal) {
         this.rows = rows;
         this.before = before;
-        this.slot = slot;
+        this.slots = slots;
         this.micros = micros;
         this.growthRefusal = growthRefusal;
         source = RowMerge.over(before, () -> changes);
+    }
+
+    UsedSlots slots() {
+        return slots;
     }
 
     /// The changed rows; empty values for removed ones.
@@ -80,7 +89,9 @@ final class Draft implements EntityStore {
 
     /// The effect. Its revision is the last log time that messages, or the stamps of new
     /// collections, have used.
-    RowEffect effect(long expected, Bytes result) {
+    RowEffect effect(Bytes result) {
+        List<RowEffect.Slot> used = slots.toList();
+        int slot = used.getFirst().number();
         List<Bytes> commands = new ArrayList<>(1);
         RowWrites writes = new RowWrites(slot, commands::add);
         changes.forEach((row, value) -> {
@@ -96,7 +107,7 @@ final class Draft implements EntityStore {
                 micros
                         + Math.max(
                                 messages - 1, Math.max(0, stamps - 1) / CollectionStamps.PER_SLOT);
-        return new RowEffect(new Revision(slot, lastMicros), expected, result, commands);
+        return new RowEffect(new Revision(slot, lastMicros), used, result, commands);
     }
 
     @Override
@@ -111,6 +122,7 @@ final class Draft implements EntityStore {
 
     @Override
     public EntityHead head(EntityName name) {
+        slots.read(name.slot());
         Bytes row = rows.entity(name);
         Optional<Bytes> change = changes.get(row);
         Bytes head = change == null ? before.get(row) : change.orElse(null);
@@ -122,6 +134,7 @@ final class Draft implements EntityStore {
 
     @Override
     public void replace(EntityName name, EntityHead old, EntityHead next) {
+        slots.write(name.slot());
         if (!old.isAbsent() || !next.isAbsent()) {
             Bytes row = rows.entity(name);
             if (old.isAbsent() && !changes.containsKey(row)) {
@@ -170,8 +183,9 @@ final class Draft implements EntityStore {
     @Override
     public long newStamp(EntityName name, long callMicros) {
         int number = stamps++;
+        // stamps are unique within a vShard, so they must name the entity's own slot (rule G5)
         return CollectionStamps.ofSlot(
-                slot,
+                name.slot(),
                 micros + number / CollectionStamps.PER_SLOT,
                 number % CollectionStamps.PER_SLOT);
     }

@@ -3,7 +3,6 @@ package dev.quorate.entities.machine;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.kv.fetch.RowWorkspace;
-import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.node.call.EntityHost;
@@ -52,9 +51,7 @@ final class EntityCopy implements EntityHost.Copy {
 
     @Override
     public @Nullable Bytes keptResult(String scope, String idempotencyKey) {
-        EntityHead kept =
-                rows.keys().entities().head(EntityName.ofTransaction(scope, idempotencyKey));
-        return kept.timerMicros() > access.nextMicros() ? kept.value() : null;
+        return writes.kept(EntityName.ofTransaction(scope, idempotencyKey), access::nextMicros);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.effect.EffectEvaluator;
 import dev.quorate.effect.Evaluation;
 import dev.quorate.effect.EvaluationBatch;
+import dev.quorate.effect.FairQueue;
 import dev.quorate.effect.Revision;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.wire.EntityRequest;
@@ -17,22 +18,43 @@ import dev.quorate.kv.machine.FrozenRows;
 import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
-import java.util.ArrayDeque;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.SlotSet;
+import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the messages and timers of one group on its leader, in the order of their arrival, and
-/// turns each into an effect (ADR 96). A detached handler holds up only its own slot.
+/// Runs the messages, transactions and timers of one group on its leader, and turns each into an
+/// effect (ADR 96, ADR 107).
+///
+/// 1. [#submit] queues each request behind the others of its caller.
+/// 2. [#run] takes the work of one caller after another, until the [TimeSlice] is used up. The lane
+///    then does its other work, and calls [#beginSlice].
+/// 3. Each piece of work runs on a [Draft] over the applied rows and the [Overlay]. A transaction
+///    asks for each further slot that it uses.
+/// 4. Its effect joins the overlay, and goes to the core, which appends it.
+///
+/// A slow run is detached from the lane. It blocks the slots that it has declared or used, and its
+/// effect counts only if they still have the same revisions.
 final class EntityEvaluator implements EffectEvaluator {
     /// Further messages wait while the effects that are not applied have this size.
     private static final long OVERLAY_BYTES_MAX = 8 << 20;
+
+    /// The callers of timers and of deliveries; see [EntityRequest.Caller].
+    private static final long TIMERS = -1;
+
+    static final long DELIVERIES = -2;
+
+    /// The core answers a request a little before its deadline.
+    private static final long DEADLINE_MARGIN_NANOS = 100_000_000;
 
     private static final int TIMERS_MAX = 512;
     private static final long TIMER_LIMIT_NANOS = 30_000_000_000L;
@@ -45,23 +67,41 @@ final class EntityEvaluator implements EffectEvaluator {
     private final Overlay overlay = new Overlay();
 
     // all progress is in fields, because another thread continues after a call was detached
-    private final ArrayDeque<Work> queue = new ArrayDeque<>();
+    private final FairQueue<Work> queue = new FairQueue<>();
     private final Map<Integer, Blocked> blocked = new LinkedHashMap<>();
     private List<Evaluation> results = new ArrayList<>();
     private @Nullable Started started;
     private long term;
+
+    /// Whether timers are queued. The core starts no further round before their end.
+    private boolean isFiring;
+
     private long nextMicros;
     private @Nullable String growthRefusal;
+    private Predicate<VShardId> mayJoin = _ -> false;
 
     final LaneCalls calls;
     private volatile long readMicros;
     private long readDeadlineNanos;
 
-    private sealed interface Work {}
+    private sealed interface Work {
+        default long callerId() {
+            return TIMERS;
+        }
+    }
 
     /// @param firedMicros when its entity's timer was fired for it; 0 if it was not
-    private record Message(EvaluationBatch.Input input, EntityRequest request, long firedMicros)
-            implements Work {}
+    private record Message(
+            EvaluationBatch.Input input,
+            EntityRequest request,
+            EntityRequest.Caller caller,
+            long firedMicros)
+            implements Work {
+        @Override
+        public long callerId() {
+            return caller.id();
+        }
+    }
 
     private record Timer(EntityName name) implements Work {}
 
@@ -69,9 +109,9 @@ final class EntityEvaluator implements EffectEvaluator {
 
     private record EndTimers() implements Work {}
 
-    private record Started(Work work, EntityName name) {}
+    private record Started(Work work, EntityName name, UsedSlots slots) {}
 
-    /// A slot whose call is detached, and the work that waits for it.
+    /// A call that is detached, and the work that waits for one of its slots.
     private record Blocked(Started started, LaneCalls.Detached call, List<Work> waiting) {}
 
     /// @param partBytes see [RowEffect#PART_BYTES]
@@ -105,14 +145,20 @@ final class EntityEvaluator implements EffectEvaluator {
             reset();
             term = batch.term();
         }
-        batch.discarded().forEach(overlay::discard);
+        if (!batch.discarded().isEmpty()) {
+            overlay.discard(batch.discarded());
+        }
         nextMicros = Math.max(nextMicros, batch.logMicros());
         growthRefusal = batch.growthRefusal();
+        mayJoin = batch.mayJoin();
         for (EvaluationBatch.Input input : batch.inputs()) {
-            queue.add(new Message(input, EntityRequest.decode(input.command()), 0));
+            EntityRequest.Caller caller = EntityRequest.callerOf(input.command());
+            queue.add(
+                    caller.id(),
+                    new Message(input, EntityRequest.decode(input.command()), caller, 0));
         }
         if (batch.firesTimers()) {
-            queue.add(new FindTimers());
+            queue.add(TIMERS, new FindTimers());
         }
     }
 
@@ -120,6 +166,7 @@ final class EntityEvaluator implements EffectEvaluator {
     void reset() {
         overlay.clear();
         queue.clear();
+        isFiring = false;
         blocked.clear();
         results = new ArrayList<>();
     }
@@ -138,19 +185,22 @@ final class EntityEvaluator implements EffectEvaluator {
         nextMicros = Math.max(nextMicros, keys().status().stampMicros() + 1);
         if (calls.hasDetached() || !blocked.isEmpty()) {
             calls.expire(nowNanos);
-            unblock();
+            unblock(nowNanos);
         }
-        while (!queue.isEmpty() && overlay.bytes() < OVERLAY_BYTES_MAX) {
+        if (isFiring) {
+            dispatchOutboxes(); // they must not wait for a round of slow timers
+        }
+        calls.ofWrites.start();
+        while (!queue.isEmpty()
+                && overlay.bytes() < OVERLAY_BYTES_MAX
+                && !calls.ofWrites.isUsed()) {
             switch (queue.remove()) {
                 case Message message -> evaluate(message, nowNanos, isApplied);
                 case Timer timer -> evaluate(timer, nowNanos);
                 case FindTimers _ -> findTimers();
-                case EndTimers _ ->
-                        results.add(
-                                new Evaluation.TimersEnded(
-                                        keys().hasRemains()
-                                                || keys().firstExpiryMicros() <= nextMicros));
+                case EndTimers _ -> endTimers();
             }
+            calls.ofWrites.count();
         }
         machine.requireRowsKept();
         List<Evaluation> done = results;
@@ -158,7 +208,7 @@ final class EntityEvaluator implements EffectEvaluator {
         return done;
     }
 
-    private void findTimers() {
+    private void dispatchOutboxes() {
         BiConsumer<GroupId, List<OutboxIndex.Ticket>> dispatcher = node.dispatcher().get();
         if (dispatcher != null && handlers.context().get().whySuspended().isEmpty()) {
             List<OutboxIndex.Ticket> due = keys().entities().takeDue(nextMicros);
@@ -166,11 +216,23 @@ final class EntityEvaluator implements EffectEvaluator {
                 dispatcher.accept(group, due);
             }
         }
-        queue.addFirst(new EndTimers());
+    }
+
+    private void findTimers() {
+        dispatchOutboxes();
+        isFiring = true;
+        queue.addFirst(TIMERS, new EndTimers());
         keys().entities()
                 .allDue(nextMicros, TIMERS_MAX)
                 .reversed()
-                .forEach(name -> queue.addFirst(new Timer(name)));
+                .forEach(name -> queue.addFirst(TIMERS, new Timer(name)));
+    }
+
+    private void endTimers() {
+        isFiring = false;
+        results.add(
+                new Evaluation.TimersEnded(
+                        keys().hasRemains() || keys().firstExpiryMicros() <= nextMicros));
     }
 
     private void evaluate(Timer timer, long nowNanos) {
@@ -178,57 +240,86 @@ final class EntityEvaluator implements EffectEvaluator {
         int slot = name.slot();
         if (!blocked.containsKey(slot)
                 && keys().entities().isFree(slot)
-                && timerOf(name, slot) <= nextMicros) {
-            start(
-                    new Started(timer, name),
-                    slot,
-                    "the timer of entity " + name.type(),
-                    nowNanos + TIMER_LIMIT_NANOS);
+                && timerOf(name) <= nextMicros) {
+            start(timer, name, "the timer of entity " + name.type(), nowNanos + TIMER_LIMIT_NANOS);
         }
     }
 
     private void evaluate(Message message, long nowNanos, Predicate<Bytes> isApplied) {
         EvaluationBatch.Input input = message.input();
         if (nowNanos - input.deadlineNanos() >= 0) {
-            results.add(
-                    rejected(
-                            message,
-                            Outcome.Code.TIMEOUT,
-                            "the message has not run before its deadline"));
+            reject(message, Outcome.Code.TIMEOUT, "the message has not run before its deadline");
             return;
         }
         EntityName name = EntityName.of(message.request().type(), message.request().key());
         int slot = name.slot();
         Bytes session = input.session();
         Blocked behind = blocked.isEmpty() ? null : blocked.get(slot);
-        boolean isSkipped =
-                (!session.isEmpty() && (overlay.has(session) || isApplied.test(session)))
-                        || !keys().entities().isFree(slot);
-        if (isTransaction(message)) {
-            if (behind != null || isSkipped) {
-                finish(message, CallRun.NEEDS_LOCKS);
+        boolean isRepeated =
+                !session.isEmpty() && (overlay.has(session) || isApplied.test(session));
+        if (message.request() instanceof EntityRequest.Transact transact) {
+            CallRun.Ending obstacle =
+                    isRepeated
+                            ? CallRun.NEEDS_LOCKS
+                            : obstacleOf(slot, node.bodies().of(transact).declared());
+            if (obstacle != null) {
+                finish(message, obstacle);
             } else {
                 // a body may use all of its deadline
                 start(
-                        new Started(message, name),
-                        slot,
+                        message,
+                        name,
                         "a transaction",
                         input.deadlineNanos() + LaneCalls.REPLY_NANOS);
             }
         } else if (behind != null) {
             behind.waiting().add(message);
-        } else if (isSkipped) {
+        } else if (isRepeated || !keys().entities().isFree(slot)) {
             results.add(new Evaluation.Skipped(input.requestId()));
-        } else if (runsHandler(message.request()) && isOverdue(name, slot, message.firedMicros())) {
-            queue.addFirst(new Message(input, message.request(), nextMicros));
-            queue.addFirst(new Timer(name));
+        } else if (runsHandler(message.request()) && isOverdue(name, message.firedMicros())) {
+            queue.addFirst(
+                    message.callerId(),
+                    new Message(input, message.request(), message.caller(), nextMicros));
+            queue.addFirst(message.callerId(), new Timer(name));
         } else {
-            start(
-                    new Started(message, name),
-                    slot,
-                    whatOf(message.request()),
-                    input.deadlineNanos());
+            start(message, name, whatOf(message.request()), input.deadlineNanos());
         }
+    }
+
+    /// Why the body of a transaction need not begin; null if it may.
+    private CallRun.@Nullable Ending obstacleOf(int first, SlotSet declared) {
+        if (declared.size() > UsedSlots.COUNT_MAX) {
+            return CallRun.NEEDS_LOCKS;
+        }
+        CallRun.Ending obstacle = null;
+        for (int slot : declared.toArray()) {
+            switch (admissionTo(slot, /* isFirst= */ slot == first)) {
+                case UsedSlots.Denied _ -> {
+                    return CallRun.NEEDS_LOCKS;
+                }
+                case UsedSlots.Locked _ -> obstacle = new CallRun.MetLock(declared);
+                case UsedSlots.Admitted _ -> {}
+            }
+        }
+        return obstacle;
+    }
+
+    /// @param isFirst whether the request was sent to this slot's group
+    private UsedSlots.Admission admissionTo(int slot, boolean isFirst) {
+        if (blocked.containsKey(slot) || !(isFirst || mayJoin.test(KeySlot.vshardOfSlot(slot)))) {
+            return new UsedSlots.Denied();
+        }
+        if (keys().locks().isLocked(slot)) {
+            return new UsedSlots.Locked(slot);
+        }
+        return keys().entities().isFree(slot) ? new UsedSlots.Admitted() : new UsedSlots.Denied();
+    }
+
+    /// Gives a transaction a further slot. Its revision is read at the same moment as its rows,
+    /// which a detached call could not ensure (rule G5).
+    private UsedSlots.Admission join(UsedSlots used, int slot) {
+        UsedSlots.Admission answer = admissionTo(slot, /* isFirst= */ false);
+        return answer instanceof UsedSlots.Admitted ? used.admit(slot, revisionOf(slot)) : answer;
     }
 
     private static boolean isTransaction(Work work) {
@@ -251,59 +342,72 @@ final class EntityEvaluator implements EffectEvaluator {
     }
 
     /// A timer that has just run may have set itself again, which must not starve the write.
-    private boolean isOverdue(EntityName name, int slot, long firedMicros) {
-        return timerOf(name, slot) <= (firedMicros == 0 ? nextMicros : firedMicros)
+    private boolean isOverdue(EntityName name, long firedMicros) {
+        return timerOf(name) <= (firedMicros == 0 ? nextMicros : firedMicros)
                 && handlers.context().get().whySuspended().isEmpty();
     }
 
-    private long timerOf(EntityName name, int slot) {
-        return EntityHead.timerOf(rowsOf(slot).get(keys().rows().entity(name)));
+    private long timerOf(EntityName name) {
+        return EntityHead.timerOf(rows().get(keys().rows().entity(name)));
     }
 
-    private RowSource rowsOf(int slot) {
-        return overlay.over(keys().entities().source(), slot);
+    private RowSource rows() {
+        return overlay.over(keys().entities().source());
     }
 
     private long revisionOf(int slot) {
         return overlay.revision(slot, keys().entities().revisions().of(slot));
     }
 
-    private CallRun newRun(RowSource rows, int slot) {
-        long micros = nextMicros++;
-        Draft draft = new Draft(keys().rows(), rows, slot, micros, growthRefusal);
-        return new CallRun(handlers, node.timers(), draft, revisionOf(slot), micros);
+    private UsedSlots slotOf(EntityName name) {
+        return new UsedSlots(name.slot(), revisionOf(name.slot()));
     }
 
-    private void start(Started work, int slot, String what, long deadlineNanos) {
+    private CallRun newRun(RowSource rows, UsedSlots slots) {
+        long micros = nextMicros++;
+        return new CallRun(
+                handlers,
+                node.timers(),
+                new Draft(keys().rows(), rows, slots, micros, growthRefusal),
+                micros);
+    }
+
+    private void start(Work work, EntityName name, String what, long deadlineNanos) {
         String suspended = handlers.context().get().whySuspended();
         if (!suspended.isEmpty()) {
-            if (work.work() instanceof Message message) {
-                results.add(
-                        rejected(
-                                message,
-                                Outcome.Code.STOPPING,
-                                "the leader runs no handlers: " + suspended));
-            }
+            reject(work, Outcome.Code.STOPPING, "the leader runs no handlers: " + suspended);
             return;
         }
-        LaneCall.Subject subject = new LaneCall.Subject(work.name(), what);
+        LaneCall.Subject subject = new LaneCall.Subject(name, what);
         EntityException refusal = node.detached().refusal(subject);
         if (refusal != null) {
-            fail(work, refusal);
+            fail(work, name, refusal);
             return;
         }
+        if (!node.detached().hasRoomFor(subject)) {
+            reject(work, Outcome.Code.OVERLOADED, DetachedCalls.whyFull(subject));
+            return;
+        }
+        UsedSlots slots = slotOf(name);
         LaneCall call =
                 new LaneCall(
-                        subject,
-                        /* isRead= */ false,
-                        rowsOf(slot),
-                        () -> viewOf(slot),
-                        deadlineNanos);
-        CallRun run = newRun(call, slot);
-        started = work;
-        CallRun.Ending ending = calls.run(call, () -> execute(work, run));
+                        subject, /* isRead= */ false, rows(), () -> viewOf(slots), deadlineNanos);
+        if (work instanceof Message message
+                && message.request() instanceof EntityRequest.Transact transact) {
+            // a body that is detached before it uses them would otherwise have to run again
+            for (int slot : node.bodies().of(transact).declared().toArray()) {
+                var _ = slots.admit(slot, revisionOf(slot));
+            }
+            slots.growWith(slot -> call.onLane(() -> join(slots, slot), new UsedSlots.Denied()));
+        } else if (work instanceof Message message) {
+            call.allow(message.caller());
+        }
+        CallRun run = newRun(call, slots);
+        Started own = new Started(work, name, slots);
+        started = own;
+        CallRun.Ending ending = calls.run(call, () -> execute(own, run));
         started = null;
-        finish(work.work(), ending);
+        finish(work, ending);
     }
 
     private CallRun.Ending execute(Started started, CallRun run) {
@@ -314,27 +418,26 @@ final class EntityEvaluator implements EffectEvaluator {
             return run.change(change);
         }
         if (message.request() instanceof EntityRequest.Transact transact) {
-            return run.transact(started.name().slot(), node.bodies().of(transact));
+            return run.transact(node.bodies().of(transact).code());
         }
         return message.request() instanceof EntityRequest.Call call
                 ? run.write(call)
                 : run.delete(started.name());
     }
 
-    private LaneCall.View viewOf(int slot) {
+    private LaneCall.View viewOf(UsedSlots slots) {
         FrozenRows frozen = machine.frozenRows();
-        return new LaneCall.View(overlay.copyOver(frozen.view(), slot), frozen::close);
+        return new LaneCall.View(overlay.copyOver(frozen.view(), slots::contains), frozen::close);
     }
 
     /// Ends work whose handler cannot run.
-    private void fail(Started work, EntityException cause) {
-        int slot = work.name().slot();
-        if (isTransaction(work.work())) {
-            finish(work.work(), CallRun.NEEDS_LOCKS);
-        } else if (work.work() instanceof Message) {
-            finish(work.work(), newRun(rowsOf(slot), slot).failed(cause));
-        } else if (timerOf(work.name(), slot) <= nextMicros) {
-            finish(work.work(), newRun(rowsOf(slot), slot).postpone(work.name(), cause));
+    private void fail(Work work, EntityName name, EntityException cause) {
+        if (isTransaction(work)) {
+            finish(work, CallRun.NEEDS_LOCKS);
+        } else if (work instanceof Message) {
+            finish(work, newRun(rows(), slotOf(name)).failed(cause));
+        } else if (timerOf(name) <= nextMicros) {
+            finish(work, newRun(rows(), slotOf(name)).postpone(name, cause));
         }
     }
 
@@ -344,50 +447,109 @@ final class EntityEvaluator implements EffectEvaluator {
         switch (ending) {
             case CallRun.Rejected(Outcome.Rejected outcome) ->
                     results.add(new Evaluation.Rejected(requestId, outcome));
+            case CallRun.MetLock(SlotSet slots) ->
+                    results.add(new Evaluation.Locked(requestId, slots));
             case CallRun.Changed(RowEffect effect, var rows) -> {
                 Evaluation.Effect encoded = effect.encode(requestId, partBytes);
                 long bytes = encoded.command().length() + (long) encoded.parts().size() * partBytes;
-                overlay.add(
-                        effect.revision(),
-                        input == null ? Bytes.EMPTY : input.session(),
-                        rows,
-                        bytes);
+                overlay.add(effect, input == null ? Bytes.EMPTY : input.session(), rows, bytes);
                 nextMicros = Math.max(nextMicros, effect.revision().micros() + 1);
-                node.rests().wrote(effect.revision().slot());
+                effect.slots().forEach(slot -> node.rests().wrote(slot.number()));
                 results.add(encoded);
             }
         }
     }
 
-    private static Evaluation rejected(Message message, Outcome.Code code, String sentence) {
-        return new Evaluation.Rejected(
-                message.input().requestId(), EntityWrites.rejection(code, sentence).outcome());
+    /// A timer stays due instead.
+    private void reject(Work work, Outcome.Code code, String sentence) {
+        if (work instanceof Message message) {
+            results.add(
+                    new Evaluation.Rejected(
+                            message.input().requestId(),
+                            EntityWrites.rejection(code, sentence).outcome()));
+        }
     }
 
     /// Takes the results of detached calls, and queues the work that has waited for them.
-    private void unblock() {
+    private void unblock(long nowNanos) {
         for (int slot : List.copyOf(blocked.keySet())) {
-            Blocked one = Objects.requireNonNull(blocked.get(slot));
-            if (!one.call().isOver()) {
+            Blocked one = blocked.get(slot);
+            if (one == null || !one.call().isOver()) {
                 continue;
             }
-            blocked.remove(slot);
-            one.waiting().reversed().forEach(queue::addFirst);
+            Started begun = one.started();
+            blocked.keySet().removeIf(begun.slots()::contains);
+            Work work = takeSuccessor(one, nowNanos);
+            one.waiting().reversed().forEach(next -> queue.addFirst(next.callerId(), next));
             EntityException timeout = one.call().timeout();
             if (timeout != null) {
-                fail(one.started(), timeout);
-            } else if (one.call().result() instanceof CallRun.Ending ending
-                    && isCurrent(ending, slot)) {
-                finish(one.started().work(), ending);
+                fail(work, begun.name(), timeout);
+            } else if (one.call().result() instanceof CallRun.Ending ending && isCurrent(ending)) {
+                finish(work, ending);
+            } else if (isTransaction(work)) {
+                finish(work, CallRun.NEEDS_LOCKS);
             } else {
-                queue.addFirst(one.started().work());
+                queue.addFirst(work.callerId(), work);
             }
         }
     }
 
-    private boolean isCurrent(CallRun.Ending ending, int slot) {
+    /// The work that gets the result of a detached call: its own, or after its deadline a retry of
+    /// the same write, which would otherwise run the slow handler again.
+    private static Work takeSuccessor(Blocked one, long nowNanos) {
+        if (one.started().work() instanceof Message first
+                && !first.input().session().isEmpty()
+                && isLate(first, nowNanos)) {
+            for (var waiting = one.waiting().iterator(); waiting.hasNext(); ) {
+                if (waiting.next() instanceof Message retry
+                        && retry.input().session().equals(first.input().session())
+                        && retry.request().equals(first.request())
+                        && !isLate(retry, nowNanos)) {
+                    waiting.remove();
+                    return retry;
+                }
+            }
+        }
+        return one.started().work();
+    }
+
+    private static boolean isLate(Message message, long nowNanos) {
+        return nowNanos + DEADLINE_MARGIN_NANOS - message.input().deadlineNanos() >= 0;
+    }
+
+    private boolean isCurrent(CallRun.Ending ending) {
         return !(ending instanceof CallRun.Changed changed)
-                || changed.effect().expected() == revisionOf(slot);
+                || changed.effect().slots().stream()
+                        .allMatch(slot -> slot.expected() == revisionOf(slot.number()));
+    }
+
+    @Override
+    public boolean hasUsedSlice() {
+        return calls.ofWrites.isUsed() || calls.ofReads.isUsed();
+    }
+
+    @Override
+    public void beginSlice() {
+        calls.ofWrites.renew();
+        calls.ofReads.renew();
+        queue.endTurn();
+    }
+
+    @Override
+    public boolean mayRead() {
+        return !calls.ofReads.isUsed();
+    }
+
+    @Override
+    public OptionalLong callerOf(Bytes query) {
+        try {
+            return EntityRequest.isOne(query)
+                            && EntityRequest.decode(query) instanceof EntityRequest.Call
+                    ? OptionalLong.of(EntityRequest.callerOf(query).id())
+                    : OptionalLong.empty();
+        } catch (MalformedBytes _) {
+            return OptionalLong.empty(); // the machine reports it
+        }
     }
 
     @Override
@@ -418,7 +580,8 @@ final class EntityEvaluator implements EffectEvaluator {
         LaneCalls.Detached call = calls.resume(nowNanos);
         Started work = started;
         if (call != null && work != null) {
-            blocked.put(work.name().slot(), new Blocked(work, call, new ArrayList<>()));
+            Blocked slow = new Blocked(work, call, new ArrayList<>());
+            work.slots().toList().forEach(slot -> blocked.put(slot.number(), slow));
         }
         started = null;
     }

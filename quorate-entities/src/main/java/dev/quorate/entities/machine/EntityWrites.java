@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +108,14 @@ final class EntityWrites {
                         List.of(),
                         new BytesWriter().i64(digest).bytes(result.encode()).finish()));
         return result;
+    }
+
+    /// The result of a transaction; null if it has none, or it has expired.
+    ///
+    /// @param micros gives the present time, after the row was read
+    @Nullable Bytes kept(EntityName row, LongSupplier micros) {
+        EntityHead kept = store.head(row);
+        return kept.timerMicros() > micros.getAsLong() ? kept.value() : null;
     }
 
     /// Stores the result of a transaction for a day.

@@ -46,6 +46,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +102,9 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     ///
     /// @param smallPartBytes in the place of [RowEffect#PART_BYTES]
     /// @param endings runs the last step of each detached call, which may take long
-    public void simulate(int smallPartBytes, Executor endings) {
+    /// @param clock measures the time of handlers, in nanoseconds
+    public void simulate(int smallPartBytes, Executor endings, LongSupplier clock) {
+        node.detached().clock = clock;
         partBytes = smallPartBytes;
         node.detached().endings = endings;
         node.detached().threads = Runnable::run;
@@ -242,21 +245,27 @@ public final class HostedEntities implements EntityHost, QueryProvider {
                     : ClusterFeature.ENTITIES.since();
         }
         try {
-            EntityRequest request = EntityRequest.decode(command);
-            if (request instanceof EntityRequest.Delete
-                    || request instanceof EntityRequest.Transact) {
-                return ClusterFeature.ENTITY_EFFECTS.since();
-            }
-            if (request instanceof EntityRequest.Outbox) {
-                return ClusterFeature.OUTBOX.since();
-            }
-            boolean isWrite =
-                    request instanceof EntityRequest.Call call
-                            && node.reportingTo(() -> UserCode.UNREPORTED).of(call).isWrite();
-            return isWrite ? ClusterFeature.ENTITIES.since() : UNKNOWN_VERSION;
+            int since = versionOf(EntityRequest.decode(command));
+            return since == UNKNOWN_VERSION
+                            || EntityRequest.callerOf(command).equals(EntityRequest.Caller.UNNAMED)
+                    ? since
+                    : ClusterFeature.NAMED_CALLERS.since();
         } catch (MalformedBytes | UnknownCommand _) {
             return UNKNOWN_VERSION;
         }
+    }
+
+    private int versionOf(EntityRequest request) {
+        if (request instanceof EntityRequest.Delete || request instanceof EntityRequest.Transact) {
+            return ClusterFeature.ENTITY_EFFECTS.since();
+        }
+        if (request instanceof EntityRequest.Outbox) {
+            return ClusterFeature.OUTBOX.since();
+        }
+        boolean isWrite =
+                request instanceof EntityRequest.Call call
+                        && node.reportingTo(() -> UserCode.UNREPORTED).of(call).isWrite();
+        return isWrite ? ClusterFeature.ENTITIES.since() : UNKNOWN_VERSION;
     }
 
     @Override

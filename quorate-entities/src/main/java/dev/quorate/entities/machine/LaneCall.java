@@ -1,6 +1,7 @@
 package dev.quorate.entities.machine;
 
 import dev.quorate.entity.EntityException;
+import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.RowSource;
 import dev.quorate.kv.keyspace.EntityName;
@@ -41,6 +42,10 @@ final class LaneCall implements RowSource {
     final Subject subject;
     final boolean isRead;
     final long deadlineNanos;
+
+    /// How long it may take even beyond that; see [#allow].
+    long allowedNanos;
+
     private final Thread thread = Thread.currentThread();
     private final ReentrantLock lock = new ReentrantLock();
     private final Supplier<View> freezer;
@@ -65,6 +70,11 @@ final class LaneCall implements RowSource {
         this.rows = rows;
         this.freezer = freezer;
         this.deadlineNanos = deadlineNanos;
+    }
+
+    /// Gives the call the time that its caller allows; before it runs.
+    void allow(EntityRequest.Caller caller) {
+        allowedNanos = caller.handlerMillis() * 1_000_000L;
     }
 
     /// A call that never was on a lane.
@@ -129,6 +139,18 @@ final class LaneCall implements RowSource {
     private void awaitView() {
         while (state == State.DETACHED) {
             Objects.requireNonNull(resumed).awaitUninterruptibly();
+        }
+    }
+
+    /// Uses other state of the lane than its rows.
+    ///
+    /// @param detached the result if the call has left the lane
+    <T> T onLane(Supplier<T> action, T detached) {
+        lock.lock();
+        try {
+            return state == State.ON_LANE ? action.get() : detached;
+        } finally {
+            lock.unlock();
         }
     }
 

@@ -25,6 +25,11 @@ final class LaneCalls {
     private final List<Detached> detached = new ArrayList<>();
     private volatile @Nullable Attached current;
 
+    /// Reads and writes have a slice each, so that neither waits for all of the other.
+    final TimeSlice ofReads;
+
+    final TimeSlice ofWrites;
+
     /// A call that has left the lane.
     static final class Detached {
         final LaneCall call;
@@ -66,6 +71,8 @@ final class LaneCalls {
     LaneCalls(Handlers handlers, DetachedCalls node) {
         this.handlers = handlers;
         this.node = node;
+        ofReads = new TimeSlice(() -> node.clock.getAsLong());
+        ofWrites = new TimeSlice(() -> node.clock.getAsLong());
     }
 
     /// Runs work that reaches the rows only through `call`.
@@ -111,7 +118,18 @@ final class LaneCalls {
         if (!detached.isEmpty() && node.has(call.subject)) {
             throw new NotYet();
         }
-        return run(call, () -> handler.get().encode());
+        if (!node.hasRoomFor(call.subject)) {
+            return new EntityResult.Unsupported(DetachedCalls.whyFull(call.subject)).encode();
+        }
+        ofReads.start();
+        try {
+            Bytes answer = run(call, () -> handler.get().encode());
+            ofReads.count();
+            return answer;
+        } catch (NotYet waits) {
+            ofReads.count();
+            throw waits;
+        }
     }
 
     /// See [dev.quorate.effect.EffectEvaluator#detachCall].
@@ -129,11 +147,13 @@ final class LaneCalls {
             return null;
         }
         current = null;
+        (left.call.isRead ? ofReads : ofWrites).exhaust();
         Detached away = new Detached(left.call);
         away.limitNanos =
                 nowNanos
                         + Math.clamp(
-                                left.call.deadlineNanos - nowNanos - REPLY_NANOS,
+                                Math.max(left.call.deadlineNanos - nowNanos, left.call.allowedNanos)
+                                        - REPLY_NANOS,
                                 LIMIT_NANOS_MIN,
                                 LIMIT_NANOS_MAX);
         left.detached = away;

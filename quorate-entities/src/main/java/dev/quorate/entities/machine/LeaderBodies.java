@@ -12,6 +12,7 @@ import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.Map;
@@ -22,60 +23,74 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the bodies of transactions within one slot while their requests pass through this node's
+/// Keeps the bodies of transactions within one group while their requests pass through this node's
 /// core to an [EntityEvaluator]. Thread-safe.
 final class LeaderBodies implements EntityHost.Leaders {
-    private final Map<Long, Function<EntityHost.Copy, @Nullable Bytes>> byNumber =
-            new ConcurrentHashMap<>();
+    private static final Body GONE = new Body(SlotSet.NONE, _ -> null);
+
+    private final Map<Long, Body> byNumber = new ConcurrentHashMap<>();
     private final AtomicLong lastNumber = new AtomicLong();
     private volatile @Nullable Cluster cluster;
 
+    /// @param declared the slots that it expects to use
+    /// @param code returns the result, or null if the transaction must take locks
+    record Body(SlotSet declared, Function<EntityHost.Copy, @Nullable Bytes> code) {}
+
     void start(Cluster running) {
-        cluster = running;
+        // a node of 0.3.0 may forward its own request, whose number must not name a body here
+        lastNumber.set(running.scheduler().randomId());
+        cluster = running.completingOn(Runnable::run);
     }
 
     @Override
-    public boolean leads(int slot) {
+    public boolean leads(SlotSet slots) {
         Cluster running = cluster;
-        if (running == null || !ClusterFeature.ENTITY_EFFECTS.isIn(running.version())) {
+        ClusterFeature needed =
+                slots.size() == 1 ? ClusterFeature.ENTITY_EFFECTS : ClusterFeature.GROUP_EFFECTS;
+        if (running == null || !needed.isIn(running.version())) {
             return false;
         }
         ClusterView view = running.view();
-        ClusterView.Group group = view.groupOf(KeySlot.vshardOfSlot(slot));
-        return group != null && view.self().equals(group.leader());
+        ClusterView.Group first = view.groupOf(KeySlot.vshardOfSlot(slots.first()));
+        if (first == null || !view.self().equals(first.leader())) {
+            return false;
+        }
+        for (int slot : slots.toArray()) {
+            ClusterView.Group group = view.groupOf(KeySlot.vshardOfSlot(slot));
+            if (group == null || !group.id().equals(first.id())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override
     public CompletableFuture<Outcome> submit(
-            String key,
-            @Nullable SessionKey id,
+            EntityHost.EffectRequest asked,
             Function<EntityHost.Copy, @Nullable Bytes> body,
             Duration limit) {
+        Cluster running = Objects.requireNonNull(cluster);
         long number = lastNumber.incrementAndGet();
-        byNumber.put(number, body);
-        EntityRequest request = new EntityRequest.Transact(key, number);
+        byNumber.put(number, new Body(asked.declared(), body));
+        EntityRequest request = new EntityRequest.Transact(asked.key(), number);
+        Bytes encoded =
+                request.encode(new EntityRequest.Caller(asked.caller(), 0), running.version());
         VShardId vshard = KeySlot.vshardOfSlot(request.slot());
-        Shards shards = Objects.requireNonNull(cluster).shards().withoutRetries();
-        // never forwarded: on another node, this number belongs to another body
-        NodeInput.Reach reach = NodeInput.Reach.HERE;
+        Shards shards = running.shards().withoutRetries();
+        // never forwarded, also not after a change of leader: no other node has the body
+        NodeInput.Reach reach = NodeInput.Reach.REDIRECT;
+        SessionKey id = asked.id();
         CompletableFuture<Outcome> outcome =
                 id == null
-                        ? shards.submit(vshard, request.encode(), limit, reach)
+                        ? shards.submit(vshard, encoded, limit, reach)
                         : shards.submitOnce(
-                                vshard,
-                                new SessionCommand(id, request.encode()).encode(),
-                                limit,
-                                reach);
+                                vshard, new SessionCommand(id, encoded).encode(), limit, reach);
         var _ = outcome.whenComplete((_, _) -> byNumber.remove(number));
         return outcome;
     }
 
     /// The body of a request. If its caller has given up, one that rejects the attempt.
-    Function<EntityHost.Copy, @Nullable Bytes> of(EntityRequest.Transact request) {
-        Function<EntityHost.Copy, @Nullable Bytes> body = byNumber.get(request.number());
-        if (body == null) {
-            return _ -> null;
-        }
-        return body;
+    Body of(EntityRequest.Transact request) {
+        return byNumber.getOrDefault(request.number(), GONE);
     }
 }

@@ -2,12 +2,9 @@ package dev.quorate.entities.machine;
 
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.kv.fetch.FetchedRows;
-import dev.quorate.kv.fetch.RowWorkspace;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
 import dev.quorate.node.RejectedException;
-import dev.quorate.node.transaction.SlotAccess;
-import dev.quorate.node.transaction.Workspace;
 import dev.quorate.transaction.SlotBytes;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One run of the transaction that delivers the messages of some queues. The copy is consistent
 /// after each message, so a failure undoes only that one.
-final class MessageDelivery implements Workspace {
+final class MessageDelivery {
     /// The messages of one transaction, and what their handlers may read and write before the last.
     static final int MESSAGES_MAX = 256;
 
@@ -34,10 +31,26 @@ final class MessageDelivery implements Workspace {
     /// @param backlogs by the slots of the senders that it has reached
     record Result(int tickets, Map<Integer, SenderRests.Backlog> backlogs) {}
 
+    /// The rows on which it runs: those that it has locked, or the draft of an effect.
+    interface Copy {
+        EntityStore store();
+
+        /// The log time for the next message.
+        long nextMicros();
+
+        /// Undoes the present message, which has failed.
+        void undoMessage();
+
+        /// A message of a sender in this slot has ended.
+        default void endMessage(int slot) {}
+
+        /// These rows will be read soon.
+        default void prefetch(Stream<EntityName> names) {}
+    }
+
     private final Handlers handlers;
     private final DetachedCalls detached;
-    private final SlotAccess access;
-    private final RowWorkspace copy;
+    private final Copy copy;
     private final OutboxRows rows;
     private final OutboxWrites writes;
     private final Map<Integer, SenderRests.Backlog> backlogs = new HashMap<>();
@@ -47,14 +60,14 @@ final class MessageDelivery implements Workspace {
     private @Nullable LaneCall call;
     private @Nullable EntityName queueOfCall;
 
-    MessageDelivery(Handlers handlers, NodeHandlers node, SlotAccess access) {
+    MessageDelivery(Handlers handlers, TimerNotes notes, DetachedCalls detached, Copy copy) {
         this.handlers = handlers;
-        this.access = access;
-        detached = node.detached();
-        copy = new RowWorkspace(access, null);
-        EntityStore store = KeyspaceStore.of(copy, handlers);
+        this.detached = detached;
+        this.copy = copy;
+        EntityStore store = copy.store();
+
         rows = new OutboxRows(store);
-        writes = new OutboxWrites(handlers, store, Handlers.Place.DELIVERY, node.timers());
+        writes = new OutboxWrites(handlers, store, Handlers.Place.DELIVERY, notes);
     }
 
     /// The rows that a queue with one message usually needs, also for an answer.
@@ -98,26 +111,21 @@ final class MessageDelivery implements Workspace {
                 SenderRests.Backlog.of(usage),
                 BinaryOperator.maxBy(Comparator.naturalOrder()));
         if (count > 1 && usage.bytes() <= BYTES_MAX) {
-            var _ =
-                    access.read(
-                            LongStream.range(queue.first(), queue.first() + count)
-                                    .mapToObj(number ->
-                                            FetchedRows.fetching(
-                                                    OutboxLayout.messageOf(name, number)))
-                                    .toList());
+            copy.prefetch(
+                    LongStream.range(queue.first(), queue.first() + count)
+                            .mapToObj(number -> OutboxLayout.messageOf(name, number)));
         }
         boolean isDelivered;
         do {
             isDelivered = deliverFirst(name);
             delivered++;
-            copy.wrote(name.slot());
-            copy.savepoint();
+            copy.endMessage(name.slot());
         } while (isDelivered && --count > 0 && continues.getAsBoolean());
     }
 
     private boolean deliverFirst(EntityName queue) {
         OutboxEntry first = Objects.requireNonNull(rows.first(queue));
-        long micros = access.nextMicros();
+        long micros = copy.nextMicros();
         LaneCall.Subject subject =
                 new LaneCall.Subject(OutboxLayout.targetOf(queue), handlers.whatOf(first.call()));
 
@@ -135,7 +143,7 @@ final class MessageDelivery implements Workspace {
             }
         }
         if (failure != null) {
-            copy.rollBack();
+            copy.undoMessage();
             rows.fail(queue, String.valueOf(failure.getMessage()), /* parks= */ false, micros);
         }
         return failure == null;
@@ -170,20 +178,5 @@ final class MessageDelivery implements Workspace {
         detached.add(call);
         call.abandon();
         return queueOfCall;
-    }
-
-    @Override
-    public void savepoint() {
-        copy.savepoint();
-    }
-
-    @Override
-    public void rollBack() {
-        copy.rollBack();
-    }
-
-    @Override
-    public List<SlotBytes> writes() {
-        return copy.writes();
     }
 }

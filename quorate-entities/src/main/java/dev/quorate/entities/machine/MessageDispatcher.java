@@ -10,12 +10,9 @@ import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Scheduler;
-import dev.quorate.node.transaction.TransactionJob;
-import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
-import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,28 +21,22 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Delivers the messages of the groups that this node leads, with one transaction at a time for
 /// each pair of groups (ADR 102). Thread-safe.
 final class MessageDispatcher {
-    /// Senders wait for a delivery, so its deadline is short. A slow handler gets that of a timer.
-    private static final Duration DEADLINE = Duration.ofSeconds(2);
-
-    private static final Duration SLOW_DEADLINE = Duration.ofSeconds(30);
     private static final Duration PROBE = Duration.ofSeconds(1);
-
-    /// After this time, a transaction begins no further message.
-    private static final long BODY_NANOS = 100_000_000;
 
     /// The time that a discarded run gets to end, and that between two probes.
     private static final long PAUSE_NANOS = 100_000_000;
@@ -64,6 +55,7 @@ final class MessageDispatcher {
 
     private final OutboxPort port;
     private final Scheduler scheduler;
+    private final DeliveryAttempts attempts;
 
     /// The route whose last delivery has begun first comes first.
     private final SequencedMap<GroupPair, Route> routes = new LinkedHashMap<>();
@@ -95,6 +87,11 @@ final class MessageDispatcher {
         final GroupPair groups;
         final SequencedMap<Integer, List<Ticket>> bySlot = new LinkedHashMap<>();
         boolean isBusy;
+
+        /// The slots of senders with a handler that was late. Their further messages may be late,
+        /// too, and so share no transaction with those of others.
+        final Set<Integer> lateSenders = new HashSet<>();
+
         final AtomicInteger failing = new AtomicInteger();
 
         /// The tickets of its next delivery. More than it can deliver in time would be locked in
@@ -107,6 +104,23 @@ final class MessageDispatcher {
 
         void add(Ticket ticket) {
             bySlot.computeIfAbsent(ticket.name().slot(), _ -> new ArrayList<>(1)).add(ticket);
+        }
+
+        /// Senders take turns: those that a delivery has not reached come first, and the others
+        /// last.
+        ///
+        /// @param ended how many of its tickets have ended
+        void endTurn(List<Ticket> tickets, int ended) {
+            for (Ticket left : tickets.subList(ended, tickets.size()).reversed()) {
+                List<Ticket> own =
+                        bySlot.computeIfAbsent(left.name().slot(), _ -> new ArrayList<>(1));
+                own.addFirst(left);
+                bySlot.putFirst(left.name().slot(), own);
+            }
+            for (Ticket done : tickets.subList(0, ended)) {
+                int slot = done.name().slot();
+                Optional.ofNullable(bySlot.get(slot)).ifPresent(own -> bySlot.putLast(slot, own));
+            }
         }
     }
 
@@ -123,6 +137,7 @@ final class MessageDispatcher {
     MessageDispatcher(OutboxPort port) {
         this.port = port;
         scheduler = port.node.scheduler();
+        attempts = new DeliveryAttempts(port);
     }
 
     synchronized void add(GroupId source, Ticket ticket) {
@@ -210,7 +225,7 @@ final class MessageDispatcher {
                             late != null
                                     && late.run().isRunning()
                                     && scheduler.nanos() - late.sinceNanos()
-                                            > SLOW_DEADLINE.toNanos()
+                                            > DeliveryAttempts.SLOW_DEADLINE.toNanos()
                                     && !one.isObsolete();
                     if (hangs) {
                         slow.remove(one.name());
@@ -240,6 +255,10 @@ final class MessageDispatcher {
                 wakeUpAt(untilNanos, nowNanos);
                 continue;
             }
+            boolean goesAlone = route.lateSenders.contains(slot.getKey());
+            if (goesAlone && !batch.isEmpty()) {
+                continue;
+            }
             for (var own = slot.getValue().iterator(); hasRoom && own.hasNext(); ) {
                 Ticket next = own.next();
                 Late late = slow.get(next.name());
@@ -255,7 +274,9 @@ final class MessageDispatcher {
                     hasRoom = late == null && batch.size() < route.ticketsMax;
                 }
             }
+            hasRoom &= !goesAlone || batch.isEmpty();
             if (slot.getValue().isEmpty()) {
+                route.lateSenders.remove(slot.getKey());
                 slots.remove();
             }
         }
@@ -281,27 +302,9 @@ final class MessageDispatcher {
     }
 
     private void submit(Batch batch) {
-        List<SlotBytes> reads =
-                batch.tickets().stream().flatMap(MessageDelivery::firstReads).distinct().toList();
         List<MessageDelivery> runs = new CopyOnWriteArrayList<>();
         var _ =
-                port.node
-                        .runner()
-                        .run(
-                                new TransactionJob<MessageDelivery, MessageDelivery.Result>(
-                                        TransactionJob.Mode.ALONE,
-                                        batch.tickets().getFirst().name().slot(),
-                                        SlotSet.of(
-                                                reads.stream().mapToInt(SlotBytes::slot).toArray()),
-                                        reads,
-                                        access ->
-                                                new MessageDelivery(
-                                                        port.handlers, port.shared, access),
-                                        run -> {
-                                            runs.add(run);
-                                            return body(run, batch.tickets());
-                                        },
-                                        batch.isSlow() ? SLOW_DEADLINE : DEADLINE))
+                attempts.start(batch.tickets(), batch.isSlow(), runs::add)
                         .whenComplete((result, failure) ->
                                 scheduler.after(
                                         failure == null ? 0 : PAUSE_NANOS,
@@ -310,32 +313,25 @@ final class MessageDispatcher {
                                                 ended(
                                                         batch,
                                                         result,
+                                                        /* tookLocks= */ !runs.isEmpty(),
                                                         result.tickets() < batch.tickets().size()
                                                                 ? result.tickets()
                                                                 : Integer.MAX_VALUE);
                                             } else {
-                                                failed(batch, runs, failure);
+                                                failed(
+                                                        batch,
+                                                        runs,
+                                                        failure instanceof CompletionException
+                                                                        && failure.getCause()
+                                                                                != null
+                                                                ? failure.getCause()
+                                                                : failure);
                                             }
                                         }));
     }
 
-    private MessageDelivery.Result body(MessageDelivery run, List<Ticket> tickets) {
-        long untilNanos = scheduler.nanos() + BODY_NANOS;
-        try {
-            return scheduler.join(
-                    CompletableFuture.supplyAsync(
-                            () -> run.run(tickets, () -> scheduler.nanos() - untilNanos < 0),
-                            port::runAlone));
-        } catch (CompletionException wrapped) {
-            if (wrapped.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw wrapped.getCause() instanceof RuntimeException cause ? cause : wrapped;
-        }
-    }
-
     /// @param enough how many tickets it could have delivered in time
-    private void ended(Batch batch, MessageDelivery.Result result, int enough) {
+    private void ended(Batch batch, MessageDelivery.Result result, boolean tookLocks, int enough) {
         synchronized (this) {
             batch.lockedSlots().forEach(locked::remove);
             batch.route().ticketsMax =
@@ -345,6 +341,10 @@ final class MessageDispatcher {
                             MessageDelivery.MESSAGES_MAX);
             long nowNanos = scheduler.nanos();
             for (int slot : batch.senderSlots()) {
+                if (!tookLocks) {
+                    resting.remove(slot); // an effect has not held up the sender's writes
+                    continue;
+                }
                 SenderRests.Backlog backlog =
                         result.backlogs().getOrDefault(slot, SenderRests.Backlog.SMALL);
                 resting.put(
@@ -358,9 +358,7 @@ final class MessageDispatcher {
                                                 nowNanos - batch.startedNanos(),
                                                 backlog));
             }
-            batch.tickets()
-                    .subList(result.tickets(), batch.tickets().size())
-                    .forEach(batch.route()::add);
+            batch.route().endTurn(batch.tickets(), result.tickets());
             batch.route().isBusy = false;
         }
         start();
@@ -375,6 +373,7 @@ final class MessageDispatcher {
         boolean probes;
         synchronized (this) {
             slow.putAll(batch.isSlow() ? Map.of() : hung);
+            hung.keySet().forEach(queue -> batch.route().lateSenders.add(queue.slot()));
             probes =
                     hung.isEmpty()
                             && suspects.putIfAbsent(
@@ -383,8 +382,18 @@ final class MessageDispatcher {
                                     == null;
         }
 
-        for (Ticket one : batch.tickets()) {
-            if (!hung.containsKey(one.name())) {
+        // beside a late handler, the others are not at fault, and keep their turn
+        Map<Boolean, List<Ticket>> byFault =
+                batch.tickets().stream()
+                        .collect(
+                                Collectors.partitioningBy(
+                                        one -> hung.isEmpty() || hung.containsKey(one.name())));
+        List<Ticket> faulty = Objects.requireNonNull(byFault.get(true));
+        List<Ticket> ordered =
+                Stream.concat(faulty.stream(), Objects.requireNonNull(byFault.get(false)).stream())
+                        .toList();
+        for (Ticket one : faulty) {
+            if (hung.isEmpty()) {
                 defer(one, "the transaction that delivers it has failed: " + failure.getMessage());
             } else if (batch.isSlow()) {
                 park(one);
@@ -398,7 +407,11 @@ final class MessageDispatcher {
                     OutboxLayout.targetOf(batch.tickets().getFirst().name()),
                     1);
         }
-        ended(batch, new MessageDelivery.Result(batch.tickets().size(), Map.of()), 0);
+        ended(
+                new Batch(batch.route(), ordered, batch.isSlow(), batch.startedNanos()),
+                new MessageDelivery.Result(faulty.size(), Map.of()),
+                /* tookLocks= */ true,
+                0);
     }
 
     private void park(Ticket ticket) {

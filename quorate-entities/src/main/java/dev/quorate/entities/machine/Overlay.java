@@ -3,30 +3,51 @@ package dev.quorate.entities.machine;
 import dev.quorate.effect.Revision;
 import dev.quorate.kv.engine.RowChanges;
 import dev.quorate.kv.engine.RowSource;
+import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.types.Bytes;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
-/// The effects that a leader has computed and not applied yet, by slot. Later calls run on their
-/// rows, so the writes of one key need not wait for each other's commits.
+/// The effects that a leader has computed and not applied yet. Later calls run on their rows, so
+/// the writes of one key need not wait for each other's commits.
+///
+/// An effect *rests on* the last one that has written each of its slots. Replicas check that by the
+/// revisions, so a mistake here costs runs, and no data (rule G3).
 final class Overlay {
-    private final Map<Integer, Pending> bySlot = new HashMap<>();
+    /// In the order of the log.
+    private final Map<Revision, Effect> effects = new LinkedHashMap<>();
+
+    private final Map<Integer, Effect> lastOfSlot = new HashMap<>();
+    private final Map<Bytes, Effect> lastOfRow = new HashMap<>();
+    private final RowChanges rows = new RowChanges();
     private final Set<Bytes> sessions = new HashSet<>();
     private long bytes;
 
-    private record Effect(
-            long revision, Bytes session, Map<Bytes, Optional<Bytes>> rows, long bytes) {}
+    private static final class Effect {
+        final Revision revision;
+        final List<RowEffect.Slot> slots;
+        final Bytes session;
+        final Map<Bytes, Optional<Bytes>> rows;
+        final long bytes;
 
-    /// The rows of applied effects equal the stored ones, so they stay until they are many.
-    private static final class Pending {
-        final ArrayDeque<Effect> effects = new ArrayDeque<>(2);
-        final RowChanges rows = new RowChanges();
-        long bytes;
-        long appliedBytes;
+        /// The effects that rest on it.
+        final List<Effect> dependants = new ArrayList<>(0);
+
+        Effect(RowEffect effect, Bytes session, Map<Bytes, Optional<Bytes>> rows, long bytes) {
+            revision = effect.revision();
+            slots = effect.slots();
+            this.session = session;
+            this.rows = rows;
+            this.bytes = bytes;
+        }
     }
 
     /// The size of the effects.
@@ -41,77 +62,110 @@ final class Overlay {
 
     /// The revision that a slot has after its effects.
     long revision(int slot, long applied) {
-        Pending pending = bySlot.get(slot);
-        return pending == null ? applied : pending.effects.getLast().revision();
+        Effect last = lastOfSlot.get(slot);
+        return last == null ? applied : last.revision.micros();
     }
 
-    /// The rows after the effects of a slot, until the overlay changes.
-    RowSource over(RowSource applied, int slot) {
-        Pending pending = bySlot.get(slot);
-        return pending == null ? applied : pending.rows.over(applied);
+    /// The rows after all effects, until the overlay changes.
+    RowSource over(RowSource applied) {
+        return effects.isEmpty() ? applied : rows.over(applied);
     }
 
-    /// The same for any time and thread.
-    RowSource copyOver(RowSource applied, int slot) {
-        Pending pending = bySlot.get(slot);
-        return pending == null ? applied : pending.rows.copy().over(applied);
+    /// The same for any time and thread, but only in some slots.
+    RowSource copyOver(RowSource applied, IntPredicate isUsed) {
+        RowChanges copy = new RowChanges();
+        for (Effect effect : effects.values()) {
+            if (effect.slots.stream()
+                    .anyMatch(slot -> slot.isWritten() && isUsed.test(slot.number()))) {
+                effect.rows.forEach(copy::put);
+            }
+        }
+        return copy.over(applied);
     }
 
     /// @param session empty unless it is a session write
     /// @param size of its entries
-    void add(Revision revision, Bytes session, Map<Bytes, Optional<Bytes>> rows, long size) {
-        Pending pending = bySlot.computeIfAbsent(revision.slot(), _ -> new Pending());
+    void add(RowEffect added, Bytes session, Map<Bytes, Optional<Bytes>> changes, long size) {
         long held = size;
-        for (Map.Entry<Bytes, Optional<Bytes>> row : rows.entrySet()) {
-            pending.rows.put(row.getKey(), row.getValue());
-
-            held += row.getValue().map(Bytes::length).orElse(0);
+        for (Optional<Bytes> value : changes.values()) {
+            held += value.isPresent() ? value.get().length() : 0;
         }
-        pending.effects.add(new Effect(revision.micros(), session, rows, held));
-        pending.bytes += held;
+        Effect effect = new Effect(added, session, changes, held);
+        for (RowEffect.Slot slot : effect.slots) {
+            Effect last = lastOfSlot.get(slot.number());
+            if (last != null) {
+                last.dependants.add(effect);
+            }
+        }
+        effects.put(effect.revision, effect);
+        show(effect);
         bytes += held;
         if (!session.isEmpty()) {
             sessions.add(session);
         }
     }
 
-    /// An effect was applied, and so were those that it rests on.
+    private void show(Effect effect) {
+        for (RowEffect.Slot slot : effect.slots) {
+            if (slot.isWritten()) {
+                lastOfSlot.put(slot.number(), effect);
+            }
+        }
+        effect.rows.forEach((row, value) -> {
+            rows.put(row, value);
+            lastOfRow.put(row, effect);
+        });
+    }
 
+    /// An effect was applied, so the stored rows have its changes.
     void applied(Revision revision) {
-        Pending pending = bySlot.isEmpty() ? null : bySlot.get(revision.slot());
-        while (pending != null && pending.effects.getFirst().revision() <= revision.micros()) {
-            Effect done = pending.effects.remove();
-            forget(done);
-            if (pending.effects.isEmpty()) {
-                bySlot.remove(revision.slot());
-                return;
+        Effect done = effects.isEmpty() ? null : effects.remove(revision);
+        if (done == null) {
+            return;
+        }
+        forget(done);
+        done.slots.forEach(slot -> lastOfSlot.remove(slot.number(), done));
+        for (Bytes row : done.rows.keySet()) {
+            if (lastOfRow.remove(row, done)) {
+                rows.forget(row);
             }
-            pending.bytes -= done.bytes();
-            pending.appliedBytes += done.bytes();
-            if (pending.appliedBytes > 2 * pending.bytes) {
-                pending.appliedBytes = 0;
-                pending.rows.clear();
-                pending.effects.forEach(effect -> effect.rows().forEach(pending.rows::put));
-            }
+        }
+        if (effects.isEmpty()) {
+            rows.clear(); // it need not stay sorted
         }
     }
 
-    /// An effect will not be applied, and so none that rests on it.
-    void discard(Revision revision) {
-        Pending pending = bySlot.get(revision.slot());
-        if (pending != null && pending.effects.getFirst().revision() <= revision.micros()) {
-            bySlot.remove(revision.slot());
-            pending.effects.forEach(this::forget);
+    /// These effects will not be applied, and so none that rests on them, in any of its slots.
+    void discard(List<Revision> revisions) {
+        int before = effects.size();
+        ArrayDeque<Revision> lost = new ArrayDeque<>(revisions);
+        while (!lost.isEmpty()) {
+            Effect effect = effects.remove(lost.remove());
+            if (effect != null) {
+                forget(effect);
+                effect.dependants.forEach(dependant -> lost.add(dependant.revision));
+            }
+        }
+        if (effects.size() < before) {
+            hideAll();
+            effects.values().forEach(this::show);
         }
     }
 
     private void forget(Effect effect) {
-        bytes -= effect.bytes();
-        sessions.remove(effect.session());
+        bytes -= effect.bytes;
+        sessions.remove(effect.session);
+    }
+
+    private void hideAll() {
+        lastOfSlot.clear();
+        lastOfRow.clear();
+        rows.clear();
     }
 
     void clear() {
-        bySlot.clear();
+        effects.clear();
+        hideAll();
         sessions.clear();
         bytes = 0;
     }

@@ -135,9 +135,11 @@ public final class TestedOutbox {
                         .findFirst()
                         .orElse(null);
         if (next != null) {
-            MessageDelivery run = new MessageDelivery(handlers, node, new Access());
-            var _ = run.run(List.of(next), () -> true);
-            run.writes().forEach(this::commit);
+            LockedDelivery copy = new LockedDelivery(handlers, new Access());
+            var _ =
+                    new MessageDelivery(handlers, node.timers(), node.detached(), copy)
+                            .run(List.of(next), () -> true);
+            copy.writes().forEach(this::commit);
         }
         return next != null;
     }
@@ -146,7 +148,11 @@ public final class TestedOutbox {
         long expected = machine.keyspace().entities().revisions().of(write.slot());
         Revision revision = new Revision(write.slot(), log.nextMicros());
         log.apply(
-                new RowEffect(revision, expected, Bytes.EMPTY, List.of(write.content()))
+                new RowEffect(
+                                revision,
+                                List.of(new RowEffect.Slot(write.slot(), expected, true)),
+                                Bytes.EMPTY,
+                                List.of(write.content()))
                         .encode(1, Integer.MAX_VALUE)
                         .command());
     }

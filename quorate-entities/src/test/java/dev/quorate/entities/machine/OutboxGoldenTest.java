@@ -29,7 +29,7 @@ class OutboxGoldenTest {
                 new Draft(
                         new Rows(new GroupId(1), 0),
                         new MemoryEngine(),
-                        owner.slot(),
+                        new UsedSlots(owner.slot(), 0),
                         MICROS,
                         null);
         OutboxRows rows = new OutboxRows(draft);

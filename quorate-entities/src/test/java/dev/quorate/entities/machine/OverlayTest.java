@@ -6,48 +6,104 @@ import dev.quorate.effect.Revision;
 import dev.quorate.kv.engine.MemoryEngine;
 import dev.quorate.kv.engine.RowChanges;
 import dev.quorate.kv.engine.RowSource;
+import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.types.Bytes;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class OverlayTest {
-    private static final int SLOT = 7;
-    private static final int ROWS = 6;
+    private static final int SLOTS = 6;
 
-    private record Effect(Revision revision, Bytes row, Optional<Bytes> value) {}
+    /// Each slot has one row.
+    private static Bytes rowOf(int slot) {
+        return Bytes.utf8("row" + slot);
+    }
+
+    private record Effect(RowEffect logged, Map<Bytes, Optional<Bytes>> rows) {}
+
+    private final Random random = new Random(1);
+    private final Overlay overlay = new Overlay();
+    private final RowChanges applied = new RowChanges();
+    private final long[] revisions = new long[SLOTS];
+    private final List<Effect> pending = new ArrayList<>();
 
     @Test
-    void callsSeeTheLastEffectOfEachRowWhileOthersAreApplied() {
-        Random random = new Random(1);
-        Overlay overlay = new Overlay();
-        RowChanges applied = new RowChanges();
-        RowSource stored = applied.over(new MemoryEngine());
-        Map<Bytes, Optional<Bytes>> latest = new HashMap<>();
-        ArrayDeque<Effect> pending = new ArrayDeque<>();
-        for (int step = 1; step < 2_000; step++) {
+    void callsSeeExactlyTheEffectsThatReplicasWillApply() {
+        for (int step = 1; step < 5_000; step++) {
             if (pending.size() <= random.nextInt(8)) {
-                Effect next =
-                        new Effect(
-                                new Revision(SLOT, step),
-                                Bytes.utf8("row" + random.nextInt(ROWS)),
-                                random.nextInt(4) == 0
-                                        ? Optional.empty()
-                                        : Optional.of(Bytes.utf8("v" + step)));
-                overlay.add(next.revision(), Bytes.EMPTY, Map.of(next.row(), next.value()), 10);
-                pending.add(next);
-                latest.put(next.row(), next.value());
+                add(step);
+            } else if (random.nextInt(8) == 0) {
+                overlay.discard(
+                        List.of(
+                                pending.remove(random.nextInt(pending.size()))
+                                        .logged()
+                                        .revision()));
+                long[] then = revisions.clone();
+                pending.removeIf(effect -> !apply(effect, then, new RowChanges()));
             } else {
-                Effect done = pending.remove();
-                applied.put(done.row(), done.value());
-                overlay.applied(done.revision());
+                Effect done = pending.removeFirst();
+                assertThat(apply(done, revisions, applied)).isTrue();
+                overlay.applied(done.logged().revision());
             }
-
-            RowSource seen = overlay.over(stored, SLOT);
-            latest.forEach((row, value) -> assertThat(seen.get(row)).isEqualTo(value.orElse(null)));
+            check();
         }
+    }
+
+    private void add(int micros) {
+        List<RowEffect.Slot> slots = new ArrayList<>();
+        Map<Bytes, Optional<Bytes>> rows = new HashMap<>();
+        for (int slot : random.ints(0, SLOTS).distinct().limit(1 + random.nextInt(3)).toArray()) {
+            boolean isWritten = random.nextBoolean();
+            slots.add(new RowEffect.Slot(slot, overlay.revision(slot, revisions[slot]), isWritten));
+            if (isWritten) {
+                rows.put(
+                        rowOf(slot),
+                        random.nextInt(4) == 0
+                                ? Optional.empty()
+                                : Optional.of(Bytes.utf8("v" + micros)));
+            }
+        }
+        RowEffect effect =
+                new RowEffect(
+                        new Revision(slots.getFirst().number(), micros),
+                        slots,
+                        Bytes.EMPTY,
+                        List.of());
+        overlay.add(effect, Bytes.EMPTY, rows, 10);
+        pending.add(new Effect(effect, rows));
+    }
+
+    /// What a replica does; false if the effect is stale.
+    private static boolean apply(Effect effect, long[] revisions, RowChanges rows) {
+        List<RowEffect.Slot> slots = effect.logged().slots();
+        if (slots.stream().anyMatch(slot -> slot.expected() != revisions[slot.number()])) {
+            return false;
+        }
+        slots.stream()
+                .filter(RowEffect.Slot::isWritten)
+                .forEach(slot -> revisions[slot.number()] = effect.logged().revision().micros());
+        effect.rows().forEach(rows::put);
+        return true;
+    }
+
+    private void check() {
+        RowSource stored = applied.over(new MemoryEngine());
+        RowChanges later = new RowChanges();
+        long[] then = revisions.clone();
+        pending.forEach(effect -> assertThat(apply(effect, then, later)).isTrue());
+        for (int slot = 0; slot < SLOTS; slot++) {
+            Bytes expected = later.over(stored).get(rowOf(slot));
+            assertThat(overlay.revision(slot, revisions[slot])).isEqualTo(then[slot]);
+            assertThat(overlay.over(stored).get(rowOf(slot))).isEqualTo(expected);
+            assertThat(overlay.copyOver(stored, Set.of(slot)::contains).get(rowOf(slot)))
+                    .isEqualTo(expected);
+        }
+        assertThat(overlay.bytes() == 0).isEqualTo(pending.isEmpty());
     }
 }

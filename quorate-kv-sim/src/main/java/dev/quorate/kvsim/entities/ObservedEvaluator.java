@@ -6,6 +6,7 @@ import dev.quorate.effect.Evaluation;
 import dev.quorate.effect.EvaluationBatch;
 import dev.quorate.types.Bytes;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -37,6 +38,26 @@ record ObservedEvaluator(EffectEvaluator target, Consumer<Outcome.Rejected> reje
     @Override
     public boolean isBusy() {
         return target.isBusy();
+    }
+
+    @Override
+    public boolean hasUsedSlice() {
+        return target.hasUsedSlice();
+    }
+
+    @Override
+    public void beginSlice() {
+        target.beginSlice();
+    }
+
+    @Override
+    public boolean mayRead() {
+        return target.mayRead();
+    }
+
+    @Override
+    public OptionalLong callerOf(Bytes query) {
+        return target.callerOf(query);
     }
 
     @Override

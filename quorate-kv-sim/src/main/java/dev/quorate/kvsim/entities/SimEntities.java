@@ -32,6 +32,7 @@ import dev.quorate.message.Refusal;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.WireRange;
+import dev.quorate.node.ClusterView;
 import dev.quorate.node.EntityClient;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
@@ -66,6 +67,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -92,6 +94,11 @@ public final class SimEntities extends SimProgram {
     /// The size of the parts of a large effect; drawn like [#sizes].
     public int partBytes;
 
+    /// The time that each handler seems to take, which decides when a lane's slice ends.
+    public long stepNanos;
+
+    private long handlerNanos;
+
     /// Gives the program of each start, from the one that its node has installed.
     public UnaryOperator<Entities> atStart = program -> program;
 
@@ -103,6 +110,9 @@ public final class SimEntities extends SimProgram {
 
     /// Sees each effect that a replica applies.
     public EffectObserver effects = (_, _, _) -> {};
+
+    /// Sees those of them that name several slots.
+    Consumer<Revision> effectsOfSlots = _ -> {};
 
     public interface EffectObserver {
         /// One run of a handler.
@@ -201,6 +211,9 @@ public final class SimEntities extends SimProgram {
                         RowEffect.isCommand(command) ? RowEffect.revisionOf(command) : null;
                 if (revision != null && !EffectCommands.isStale(results.get(i))) {
                     effects.applied(revision, commands.get(i).stampMicros(), results.get(i));
+                    if (EffectCommands.hasSeveralSlots(command)) {
+                        effectsOfSlots.accept(revision);
+                    }
                 }
             }
             if (digests != null) {
@@ -243,6 +256,7 @@ public final class SimEntities extends SimProgram {
         this.before = before;
         this.after = after;
         latest = after.inMemory();
+        stepNanos = cluster.isOneIn(2) ? 20_000 : 700_000;
         partBytes = (cluster.random().nextBoolean() ? 200 : RowEffect.PART_BYTES);
         sizes =
                 new StoreMachine.Sizes(
@@ -283,6 +297,11 @@ public final class SimEntities extends SimProgram {
                                 StoreScenario.drawFaults(random)));
 
         cluster.create(this, config, faults, seconds, build);
+        awaitNodes();
+    }
+
+    void startWithoutFaults(SimConfig config) {
+        cluster.create(this, config, Faults.NONE, 1, build);
         awaitNodes();
     }
 
@@ -409,11 +428,40 @@ public final class SimEntities extends SimProgram {
     /// Runs a blocking operation on any node, and again until it has a result. Only for callers.
     public <R extends @Nullable Object> R call(
             boolean needsUpgraded, Function<Running, R> operation) {
+        return callAny(one -> one.isUpgraded() || !needsUpgraded, operation);
+    }
+
+    /// The same on a node that seems to lead the group of a key.
+    <R extends @Nullable Object> R callLeader(String key, Function<Running, R> operation) {
+        return callAny(one -> leads(one, key), operation);
+    }
+
+    private static ClusterView.@Nullable Group groupOf(Running node, String key) {
+        return node.process().node.view().groupOf(KeySlot.vshardOf(Bytes.utf8(key).toByteArray()));
+    }
+
+    private static boolean leads(Running node, String key) {
+        ClusterView.Group group = groupOf(node, key);
+        return group != null && node.process().id.equals(group.leader());
+    }
+
+    /// Called by a handler of a key, which so takes this long.
+    void occupyLane(String key, long nanos) {
+        handlerNanos += nanos;
+        ready.values().stream()
+                .filter(one -> leads(one, key))
+                .forEach(one ->
+                        cluster.prolong(
+                                one.process().id,
+                                Objects.requireNonNull(groupOf(one, key)).id(),
+                                nanos));
+    }
+
+    /// Like [#call], on one of some nodes.
+    <R extends @Nullable Object> R callAny(
+            Predicate<Running> isAble, Function<Running, R> operation) {
         while (true) {
-            List<Running> able =
-                    ready.values().stream()
-                            .filter(one -> one.isUpgraded() || !needsUpgraded)
-                            .toList();
+            List<Running> able = ready.values().stream().filter(isAble).toList();
             List<Supplier<R>> ending = new ArrayList<>();
             if (!able.isEmpty()
                     && attempt(random.pick(able), operation, ending::add)
@@ -556,7 +604,7 @@ public final class SimEntities extends SimProgram {
     public void prepare(StoreProcess process) {
         Entities installed = upgraded.contains(process.id) ? after : before;
         HostedEntities program = atStart.apply(installed).inMemory();
-        program.simulate(partBytes, this::endDetachedCall);
+        program.simulate(partBytes, this::endDetachedCall, () -> handlerNanos += stepNanos);
         starting.accept(process, program);
         hosts.put(process.id, program);
         starts += 10; // the operator of upgrades takes the numbers between
@@ -580,6 +628,15 @@ public final class SimEntities extends SimProgram {
             running.entities().outbox().orElseThrow().register(tasks.apply(process));
         }
         register(process, gate, starts, program, () -> ready.put(process.id, running));
+    }
+
+    /// Restarts one node after another with the latest build, with faults in between.
+    public void upgradeNodes() {
+        for (int node = 1; node <= cluster.config().nodes(); node++) {
+            cluster.storm(0.1);
+            installLatest(new NodeId(node));
+        }
+        cluster.awaitUpgrade();
     }
 
     /// Restarts a node with the latest build of Quorate.

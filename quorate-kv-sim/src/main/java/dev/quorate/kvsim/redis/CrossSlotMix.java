@@ -97,7 +97,7 @@ public final class CrossSlotMix {
         return pattern.indexOf('@') != pattern.lastIndexOf('@');
     }
 
-    private static String tag(int slot) {
+    public static String tag(int slot) {
         return IntStream.iterate(0, n -> n + 1)
                 .mapToObj(n -> "{" + n + "}")
                 .filter(tag -> KeySlot.of(Bytes.utf8(tag).toByteArray()) == slot)

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// The calls of clients that read lists and append their own number. The final lists show the order
 /// of all writes, so no search is needed: the history is strictly serializable if its write, read
 /// and real-time dependencies have no cycle.
-final class AppendHistory {
+public final class AppendHistory {
     /// A call, or the moment of a reply.
-    static final class Call {
-        final int number;
+    public static final class Call {
+        public final int number;
         final String kind;
         private final SlotSet writes;
         private final List<Call> before = new ArrayList<>();
@@ -30,7 +30,7 @@ final class AppendHistory {
         }
 
         /// It has written nothing, and never will.
-        void withoutEffect() {
+        public void withoutEffect() {
             hasNoEffect = true;
         }
 
@@ -46,7 +46,7 @@ final class AppendHistory {
     private @Nullable Call lastReply;
 
     /// Records a call before it is sent.
-    Call begin(String kind, SlotSet writes) {
+    public Call begin(String kind, SlotSet writes) {
         Call call = new Call(calls.size(), kind, writes);
         if (lastReply != null) {
             call.before.add(lastReply);
@@ -58,7 +58,7 @@ final class AppendHistory {
     /// Records what a call has read before its writes.
     ///
     /// @return false if an earlier reply to it was different
-    boolean replied(Call call, Map<Integer, ListPrefix> reads) {
+    public boolean replied(Call call, Map<Integer, ListPrefix> reads) {
         if (call.reads != null) {
             return call.reads.equals(reads);
         }
@@ -69,7 +69,7 @@ final class AppendHistory {
     }
 
     /// What is wrong with the history; null for nothing. Called once.
-    @Nullable String findError(Map<Integer, SlotList> lists) {
+    public @Nullable String findError(Map<Integer, SlotList> lists) {
         Map<Call, SlotSet> written = new HashMap<>();
         Map<Call, Long> times = new HashMap<>();
         for (Map.Entry<Integer, SlotList> list : lists.entrySet()) {

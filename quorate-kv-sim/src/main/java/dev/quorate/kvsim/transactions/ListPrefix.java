@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// What a client has read of a list of unique numbers.
-record ListPrefix(int length, long hash) {
+public record ListPrefix(int length, long hash) {
     static final ListPrefix EMPTY = new ListPrefix(0, 0);
 
-    ListPrefix with(long number) {
+    public ListPrefix with(long number) {
         return new ListPrefix(length + 1, Hash64.of(hash, number));
     }
 

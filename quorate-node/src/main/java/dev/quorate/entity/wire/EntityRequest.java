@@ -7,8 +7,10 @@ import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public sealed interface EntityRequest {
     /// The first byte; no request of the Redis store has it.
     byte FORMAT = 0x10;
+
+    /// Takes the place of a request's kind, which then follows its [Caller].
+    byte CALLER = 7;
 
     /// The name of the entity's type.
     String type();
@@ -70,6 +75,21 @@ public sealed interface EntityRequest {
         }
     }
 
+    /// Who has sent a request. It affects only when and how long its handler runs.
+    ///
+    /// @param id callers with different ids take turns on a lane (rule G1)
+    /// @param handlerMillis how long the handler may take even beyond the request's deadline,
+    ///   because the caller will retry with a longer one
+    record Caller(long id, int handlerMillis) {
+        /// For requests that name none.
+        public static final Caller UNNAMED = new Caller(0, 0);
+
+        /// The code on a node.
+        public static Caller of(NodeId node) {
+            return new Caller(node.value(), 0);
+        }
+    }
+
     /// Asks for the events of a key, of all types. The reply is a [dev.quorate.service.WatchReply].
     record Follow(String type, String key, WatchRequest request) implements EntityRequest {}
 
@@ -82,7 +102,7 @@ public sealed interface EntityRequest {
     /// An operator removes the entity. No handler runs, and the type need not be hosted.
     record Delete(String type, String key) implements EntityRequest {}
 
-    /// Asks the leader to run a transaction in the key's slot. It is in no log, and does not leave
+    /// Asks the leader to run a transaction in the key's group. It is in no log, and does not leave
     /// the node, which has the body.
     ///
     /// @param number of that body
@@ -133,7 +153,15 @@ public sealed interface EntityRequest {
 
     /// Encodes the request.
     default Bytes encode() {
+        return encode(Caller.UNNAMED, 0);
+    }
+
+    /// Encodes the request, with its caller if the cluster version allows that.
+    default Bytes encode(Caller caller, int clusterVersion) {
         BytesWriter out = new BytesWriter().u8(FORMAT).text(key()).text(type());
+        if (ClusterFeature.NAMED_CALLERS.isIn(clusterVersion)) {
+            out.u8(CALLER).i64(caller.id()).i32(caller.handlerMillis());
+        }
         switch (this) {
             case Call call -> {
                 out.u8(0).text(call.message()).i32(call.version()).bytes(call.payload());
@@ -168,6 +196,15 @@ public sealed interface EntityRequest {
         return KeySlot.of(in.text().getBytes(StandardCharsets.UTF_8));
     }
 
+    /// The caller of a request, without decoding the rest.
+    static Caller callerOf(Bytes encoded) {
+        BytesReader in = new BytesReader(encoded);
+        in.u8();
+        in.bytes();
+        in.bytes();
+        return in.u8() == CALLER ? new Caller(in.i64(), in.i32()) : Caller.UNNAMED;
+    }
+
     /// Decodes a request.
     ///
     /// @throws MalformedBytes if the bytes are none
@@ -178,8 +215,14 @@ public sealed interface EntityRequest {
         }
         String key = in.text();
         String type = in.text();
+        int kind = in.below(CALLER + 1);
+        if (kind == CALLER) {
+            in.i64();
+            in.i32();
+            kind = in.below(CALLER);
+        }
         EntityRequest request =
-                switch (in.below(7)) {
+                switch (kind) {
                     case 0 ->
                             new Call(
                                     type,

@@ -7,6 +7,12 @@ import dev.quorate.service.CommandRefused;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.SlotSet;
+import dev.quorate.types.VShardSet;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +24,10 @@ public final class BodyScope {
     private final ClientNode.Versions versions;
     private volatile boolean hasEnded;
     private @Nullable RuntimeException abort;
+
+    // what the body of a transaction has locked for writing
+    private SlotSet declared = SlotSet.NONE;
+    private final List<String> keys = new ArrayList<>();
 
     public BodyScope(ClientNode.Versions versions) {
         this.versions = versions;
@@ -31,6 +41,34 @@ public final class BodyScope {
                     "transactions and snapshots cannot be nested: use the parameter of the outer"
                             + " body");
         }
+    }
+
+    /// Refuses a query within a transaction that has locked a key in one of its vShards. The query
+    /// would wait for that transaction, and all later queries with it.
+    public static void requireUnlocked(VShardSet queried) {
+        if (CURRENT.isBound() && CURRENT.get().hasLocked(queried.slots())) {
+            throw new IllegalStateException(
+                    "a query cannot run inside a transaction, because it would wait for that"
+                        + " transaction's locks: run it before the transaction, and check what it"
+                        + " has found with ask or read in the body");
+        }
+    }
+
+    private boolean hasLocked(SlotSet slots) {
+        return slots.intersects(declared)
+                || keys.stream()
+                        .anyMatch(key ->
+                                slots.contains(KeySlot.of(key.getBytes(StandardCharsets.UTF_8))));
+    }
+
+    /// The body is that of a transaction with these slots.
+    public void locks(SlotSet slots) {
+        declared = slots;
+    }
+
+    /// The transaction uses a key, which it may not have declared.
+    public void locks(String key) {
+        keys.add(key);
     }
 
     public static RejectedException rejection(Outcome.Code code, String message) {

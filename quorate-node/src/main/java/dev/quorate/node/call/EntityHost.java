@@ -19,6 +19,7 @@ import dev.quorate.query.ScanOperation;
 import dev.quorate.session.SessionKey;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.SlotSet;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -58,23 +59,28 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
         void keepResult(String scope, String idempotencyKey, Bytes result);
     }
 
-    /// Runs transactions within one slot on this node's leaders, each as one effect (rule E14).
+    /// Runs transactions within one group on this node's leaders, each as one effect (rule G2).
     interface Leaders {
-        /// Whether this node seems to lead the group of a slot.
-        boolean leads(int slot);
+        /// Whether this node seems to lead one group with all these slots, and may join them in an
+        /// effect.
+        boolean leads(SlotSet slots);
 
-        /// Makes one attempt. After a rejection, the transaction must take locks instead.
+        /// Makes one attempt. After a rejection, the transaction must take locks instead. The
+        /// future completes on the reactor, so nothing that depends on it may block.
         ///
-        /// @param key any key of the slot
-        /// @param id under which the group keeps the result; null for none
         /// @param body runs on the group's lane, perhaps several times; returns the result, or null
         ///   to reject the attempt
         CompletableFuture<Outcome> submit(
-                String key,
-                @Nullable SessionKey id,
-                Function<Copy, @Nullable Bytes> body,
-                Duration limit);
+                EffectRequest request, Function<Copy, @Nullable Bytes> body, Duration limit);
     }
+
+    /// What a leader needs of a transaction beside its body.
+    ///
+    /// @param key the first one
+    /// @param declared the slots that it expects to use
+    /// @param id under which the group keeps the result; null for none
+    /// @param caller see [EntityRequest.Caller#id]
+    record EffectRequest(String key, SlotSet declared, @Nullable SessionKey id, long caller) {}
 
     /// Null if all transactions take locks.
     default @Nullable Leaders leaders() {

@@ -6,6 +6,7 @@ import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeInput;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityLimits;
+import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.Session;
@@ -91,6 +92,7 @@ public final class RemoteData {
             SessionKey key = Objects.requireNonNullElse(shared, checked(id).sessionKey(vshard));
             return target.write(
                     message,
+                    id.caller(logMicros.getAsLong()),
                     idempotencyKey,
                     limit,
                     (entry, left) -> send(id.sender(), key, entry, left));
@@ -159,8 +161,17 @@ public final class RemoteData {
     }
 
     /// `Q.READ`; the result is the reply's JSON.
-    public CompletableFuture<PositionedRead> read(RemoteMessage message, Duration limit) {
-        return guarded(() -> targetOf(message.type()).read(message, limit));
+    ///
+    /// @param connection the number of the client's connection
+    /// @param isRetriedLonger whether the client repeats the read with a longer limit, so that its
+    ///   handler must not fail at this one
+    public CompletableFuture<PositionedRead> read(
+            RemoteMessage message, long connection, boolean isRetriedLonger, Duration limit) {
+        EntityRequest.Caller caller =
+                new EntityRequest.Caller(
+                        WriteId.idOf(node.id(), connection),
+                        isRetriedLonger ? Integer.MAX_VALUE : 0);
+        return guarded(() -> targetOf(message.type()).read(message, caller, limit));
     }
 
     /// `Q.BATCH`.

@@ -113,6 +113,7 @@ final class RemoteEntity implements RemoteTarget {
     @Override
     public CompletableFuture<Bytes> write(
             RemoteMessage message,
+            EntityRequest.Caller caller,
             @Nullable String idempotencyKey,
             Duration limit,
             BiFunction<Bytes, Duration, CompletableFuture<Outcome>> send) {
@@ -129,7 +130,7 @@ final class RemoteEntity implements RemoteTarget {
                 .<Outcome>whenActive(
                         call.need(),
                         limit,
-                        left -> send.apply(call.request().encode(), left),
+                        left -> send.apply(call.request().encode(caller, cluster.version()), left),
                         refusal -> refusal)
                 .thenApply(outcome -> replyOf(Outcomes.applied(outcome).result()));
     }
@@ -147,7 +148,8 @@ final class RemoteEntity implements RemoteTarget {
     }
 
     @Override
-    public CompletableFuture<PositionedRead> read(RemoteMessage message, Duration limit) {
+    public CompletableFuture<PositionedRead> read(
+            RemoteMessage message, EntityRequest.Caller caller, Duration limit) {
         EntityCall<?> call =
                 EntityCall.of(node.machines(), entity, message.key(), decode(message), null);
         CompletableFuture<PositionedRead> asked =
@@ -156,7 +158,7 @@ final class RemoteEntity implements RemoteTarget {
                         node.versions(),
                         call.need(),
                         ServiceRequests.vshardOf(message.key()),
-                        call.request().encode(),
+                        call.request().encode(caller, cluster.version()),
                         ReadLevel.LINEARIZABLE,
                         limit);
         return GivingUp.on(

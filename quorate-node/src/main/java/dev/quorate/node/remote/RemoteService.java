@@ -68,6 +68,7 @@ final class RemoteService<C, Q extends @Nullable Object, A extends @Nullable Obj
     @Override
     public CompletableFuture<Bytes> write(
             RemoteMessage message,
+            EntityRequest.Caller caller,
             @Nullable String idempotencyKey,
             Duration limit,
             BiFunction<Bytes, Duration, CompletableFuture<Outcome>> send) {
@@ -94,7 +95,8 @@ final class RemoteService<C, Q extends @Nullable Object, A extends @Nullable Obj
     }
 
     @Override
-    public CompletableFuture<PositionedRead> read(RemoteMessage message, Duration limit) {
+    public CompletableFuture<PositionedRead> read(
+            RemoteMessage message, EntityRequest.Caller caller, Duration limit) {
         CompletableFuture<PositionedRead> asked =
                 requests.ask(
                         message.key(), decode(queries, message), ReadLevel.LINEARIZABLE, limit);

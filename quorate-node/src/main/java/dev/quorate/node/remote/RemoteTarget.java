@@ -1,6 +1,7 @@
 package dev.quorate.node.remote;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.node.Transaction;
 import dev.quorate.node.call.PositionedRead;
 import dev.quorate.service.Change;
@@ -21,6 +22,7 @@ sealed interface RemoteTarget permits RemoteEntity, RemoteService {
     /// @return the reply's JSON
     CompletableFuture<Bytes> write(
             RemoteMessage message,
+            EntityRequest.Caller caller,
             @Nullable String idempotencyKey,
             Duration limit,
             BiFunction<Bytes, Duration, CompletableFuture<Outcome>> send);
@@ -33,7 +35,8 @@ sealed interface RemoteTarget permits RemoteEntity, RemoteService {
     long digestOf(RemoteMessage message);
 
     /// Decodes a read, and sends it. The result is the reply's JSON.
-    CompletableFuture<PositionedRead> read(RemoteMessage message, Duration limit);
+    CompletableFuture<PositionedRead> read(
+            RemoteMessage message, EntityRequest.Caller caller, Duration limit);
 
     /// Decodes a message. The function executes it, and gives the reply's JSON.
     Function<Transaction, Bytes> inTransaction(RemoteMessage message);

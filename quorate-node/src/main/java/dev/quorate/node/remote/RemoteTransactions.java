@@ -7,6 +7,7 @@ import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.StoredType;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.message.Refusal;
+import dev.quorate.node.GivingUp;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.Transaction;
@@ -16,6 +17,7 @@ import dev.quorate.node.call.Procedure;
 import dev.quorate.node.call.body.BodyProfile;
 import dev.quorate.node.call.body.KeptResult;
 import dev.quorate.node.call.body.TransactionCalls;
+import dev.quorate.node.runtime.CallbackThreads;
 import dev.quorate.service.Codec;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.types.Bytes;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -37,7 +40,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the batches and procedures of clients, each on a thread that may block. Thread-safe.
+/// Runs the batches and procedures of clients, whose code may block. Thread-safe.
 final class RemoteTransactions {
     private static final Codec<List<Bytes>> REPLIES =
             new Codec<>() {
@@ -59,6 +62,12 @@ final class RemoteTransactions {
     private final ClientNode node;
     private final TransactionCalls calls;
     private final ResultShares shares;
+
+    /// For the functions that give keys. No thread waits for a transaction, so one serves many.
+    private final Executor starts;
+
+    private final SenderWindows windows;
+
     private final Map<String, BodyProfile> profiles = new ConcurrentHashMap<>();
     private final Supplier<Quorate> owner;
     private final Supplier<Map<String, Procedure>> procedures;
@@ -79,6 +88,8 @@ final class RemoteTransactions {
         this.node = node;
         this.owner = owner;
         calls = new TransactionCalls(node);
+        starts = new CallbackThreads(node.scheduler()::spawn);
+        windows = new SenderWindows(node.scheduler());
     }
 
     CompletableFuture<List<Bytes>> batch(
@@ -86,15 +97,16 @@ final class RemoteTransactions {
             List<Function<Transaction, Bytes>> steps,
             Identity id,
             Duration limit) {
-        return spawn(
-                node.scheduler()::spawn,
-                () ->
+        return inTurn(
+                id.id(),
+                limit,
+                left ->
                         transact(
                                 "batch",
                                 id,
                                 keys,
                                 tx -> steps.stream().map(step -> step.apply(tx)).toList(),
-                                limit));
+                                left));
     }
 
     CompletableFuture<RemoteData.Called> call(
@@ -114,19 +126,14 @@ final class RemoteTransactions {
                 new Identity(
                         id, idempotencyKey, () -> Hash64.of(procedure.stored().encode(message)));
         String scope = "call " + name;
-        // the body of a transaction gets its thread from the runner
-        Executor threads =
-                procedure.body() instanceof Procedure.Asks
-                        ? node.scheduler()::spawnPreemptible
-                        : node.scheduler()::spawn;
-        return spawn(
-                threads,
-                () ->
-                        switch (procedure.body()) {
-                            case Procedure.Transacts(var keysOf, var code) -> {
+        return switch (procedure.body()) {
+            case Procedure.Transacts(var keysOf, var code) ->
+                    inTurn(
+                            id,
+                            limit,
+                            left -> {
                                 List<String> keys = keysOf.apply(message);
-                                List<Bytes> reply =
-                                        transact(
+                                return transact(
                                                 scope,
                                                 identity,
                                                 keys,
@@ -134,19 +141,26 @@ final class RemoteTransactions {
                                                         List.of(
                                                                 replies.encode(
                                                                         code.apply(tx, message))),
-                                                limit);
-                                yield new RemoteData.Called(
-                                        reply.getFirst(),
-                                        profileOf(scope).isContended() ? "" : keys.getFirst());
-                            }
-                            case Procedure.Asks(var code) ->
-                                    new RemoteData.Called(
-                                            ask(
-                                                    name,
-                                                    procedure,
-                                                    () -> code.apply(owner.get(), message)),
-                                            "");
-                        });
+                                                left)
+                                        .thenApply(reply ->
+                                                new RemoteData.Called(
+                                                        reply.getFirst(),
+                                                        profileOf(scope).isContended()
+                                                                ? ""
+                                                                : keys.getFirst()));
+                            });
+            case Procedure.Asks(var code) ->
+                    spawn(
+                            node.scheduler()::spawnPreemptible,
+                            () ->
+                                    CompletableFuture.completedFuture(
+                                            new RemoteData.Called(
+                                                    ask(
+                                                            name,
+                                                            procedure,
+                                                            () -> code.apply(owner.get(), message)),
+                                                    "")));
+        };
     }
 
     private BodyProfile profileOf(String scope) {
@@ -164,7 +178,7 @@ final class RemoteTransactions {
         }
     }
 
-    private List<Bytes> transact(
+    private CompletableFuture<List<Bytes>> transact(
             String scope,
             Identity identity,
             List<String> keys,
@@ -179,14 +193,25 @@ final class RemoteTransactions {
                                 identity.id().transactionKey(KeySlot.vshardOfSlot(home)), home)
                         : KeptResult.of(node, scope, key);
         Long digest = key == null ? null : identity.digest().getAsLong();
-        Supplier<Bytes> attempt =
+        Supplier<CompletableFuture<Bytes>> attempt =
                 () ->
-                        calls.attemptOnce(
-                                place, digest, encoded, profileOf(scope), REPLIES, body, limit);
-        Bytes kept =
+                        calls.startOnce(
+                                place,
+                                digest,
+                                encoded,
+                                new TransactionCalls.Source(
+                                        profileOf(scope), WriteId.idOf(identity.id().sender())),
+                                REPLIES,
+                                body,
+                                limit);
+        CompletableFuture<Bytes> kept =
                 place instanceof KeptResult.InMemory memory
                         ? counted(shares.admit(identity.id().sender(), memory.key()), attempt)
                         : attempt.get();
+        return kept.thenApply(RemoteTransactions::repliesIn);
+    }
+
+    private static List<Bytes> repliesIn(Bytes kept) {
         if (kept.at(0) >= EntityResult.FIRST_TAG
                 && EntityResult.decode(kept) instanceof EntityResult.Refused refused) {
             throw RemoteError.of(refused);
@@ -197,36 +222,72 @@ final class RemoteTransactions {
         };
     }
 
-    private static Bytes counted(ResultShares.Ticket ticket, Supplier<Bytes> attempt) {
+    private static CompletableFuture<Bytes> counted(
+            ResultShares.Ticket ticket, Supplier<CompletableFuture<Bytes>> attempt) {
+        return started(attempt)
+                .whenComplete((result, failure) -> {
+                    if (failure == null) {
+                        ticket.applied(result.length());
+                    } else if (!(causeOf(failure) instanceof UnknownException)) {
+                        ticket.rejected();
+                    }
+                });
+    }
+
+    private static <T> CompletableFuture<T> started(Supplier<CompletableFuture<T>> start) {
         try {
-            Bytes result = attempt.get();
-            ticket.applied(result.length());
-            return result;
-        } catch (RuntimeException failure) {
-            if (!(failure instanceof UnknownException)) {
-                ticket.rejected();
-            }
-            throw failure;
+            return start.get();
+        } catch (Throwable failure) {
+            return CompletableFuture.failedFuture(failure);
         }
     }
 
-    private <T> CompletableFuture<T> spawn(Executor threads, Supplier<T> blocking) {
+    private static Throwable causeOf(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null
+                ? failure.getCause()
+                : failure;
+    }
+
+    /// @param start gets the time that is left
+    private <T> CompletableFuture<T> inTurn(
+            WriteId id, Duration limit, Function<Duration, CompletableFuture<T>> start) {
+        long endNanos = node.scheduler().nanos() + limit.toNanos();
+        CompletableFuture<T> result = new CompletableFuture<>();
+        windows.submit(
+                id.sender(),
+                () -> {
+                    GivingUp.relay(spawn(starts, () -> start.apply(node.until(endNanos))), result);
+                    return result;
+                });
+        return result;
+    }
+
+    private <T> CompletableFuture<T> spawn(Executor threads, Supplier<CompletableFuture<T>> start) {
         CompletableFuture<T> result = new CompletableFuture<>();
         threads.execute(() -> {
-            try {
-                result.complete(blocking.get());
-            } catch (RemoteError | EntityException | RejectedException | UnknownException typed) {
-                result.completeExceptionally(typed);
-            } catch (Throwable own) {
-                // the transaction was undone; the message may hold data that the user may
-                // not read
-                result.completeExceptionally(
-                        new EntityException(
-                                EntityException.Kind.HANDLER_FAILED,
-                                "the application has thrown a %s, and nothing was changed: see the log of %s"
-                                        .formatted(own.getClass().getName(), node.id())));
-            }
+            var _ =
+                    started(start)
+                            .whenComplete((value, failure) -> {
+                                if (failure == null) {
+                                    result.complete(value);
+                                } else {
+                                    result.completeExceptionally(forClient(causeOf(failure)));
+                                }
+                            });
         });
         return result;
+    }
+
+    private Throwable forClient(Throwable failure) {
+        return switch (failure) {
+            case RemoteError _, EntityException _, RejectedException _, UnknownException _ ->
+                    failure;
+            // the transaction was undone; the message may hold data that the user may not read
+            default ->
+                    new EntityException(
+                            EntityException.Kind.HANDLER_FAILED,
+                            "the application has thrown a %s, and nothing was changed: see the log of %s"
+                                    .formatted(failure.getClass().getName(), node.id()));
+        };
     }
 }

@@ -1,9 +1,12 @@
 package dev.quorate.node.remote;
 
+import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.node.Session;
 import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.Checksums;
+import dev.quorate.types.NodeId;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
 import java.nio.ByteBuffer;
@@ -83,6 +86,25 @@ public record WriteId(long high, long low, long number, long expiresAtMicros, St
                     "EXPIRED the expiry of the id has passed: it is a log time in microseconds,"
                             + " as that of Q.INFO");
         }
+    }
+
+    /// The sender, for the lane that runs the write. The client of 0.2.0 uses ids without a series,
+    /// and gives its first attempt two seconds. Its deadline shows only in the expiry.
+    EntityRequest.Caller caller(long logMicros) {
+        boolean isOfOldClient = number == 0 && sender.indexOf(' ') >= 0;
+        long leftMillis = (expiresAtMicros - logMicros) / 1_000 - Session.GRACE.toMillis();
+        return new EntityRequest.Caller(
+                idOf(sender), isOfOldClient ? Math.clamp(leftMillis, 0, Integer.MAX_VALUE) : 0);
+    }
+
+    /// The id of a sender among the callers of a lane; those of nodes are small.
+    static long idOf(String sender) {
+        return (1L << 62) + sender.hashCode();
+    }
+
+    /// The same for the reads on a connection to a node.
+    static long idOf(NodeId node, long connection) {
+        return (1L << 61) + (node.value() << 32) + (int) connection;
     }
 
     SessionKey sessionKey(VShardId vshard) {

@@ -16,10 +16,15 @@ public final class CallbackThreads implements Executor {
     /// Whether a thread was started that has not taken a task yet.
     private final AtomicBoolean hasSpare = new AtomicBoolean();
 
-    private final NodeBoundary boundary;
+    private final Executor threads;
 
     public CallbackThreads(NodeBoundary boundary) {
-        this.boundary = boundary;
+        this(work -> Callbacks.VIRTUAL.execute(() -> boundary.track(work)));
+    }
+
+    /// @param threads starts a thread for each call
+    public CallbackThreads(Executor threads) {
+        this.threads = threads;
     }
 
     @Override
@@ -30,7 +35,7 @@ public final class CallbackThreads implements Executor {
 
     private void startSpare() {
         if (!hasSpare.get() && hasSpare.compareAndSet(false, true)) {
-            Callbacks.VIRTUAL.execute(() -> boundary.track(this::work));
+            threads.execute(this::work);
         }
     }
 

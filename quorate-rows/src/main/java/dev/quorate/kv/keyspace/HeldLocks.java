@@ -61,7 +61,7 @@ public final class HeldLocks {
     }
 
     /// Whether a slot is locked whole.
-    boolean isLocked(int slot) {
+    public boolean isLocked(int slot) {
         return slots.slots().contains(slot);
     }
 

@@ -481,8 +481,8 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         if (EntityRequest.isOne(command)) {
             return SlotSet.of(EntityRequest.slotOf(command));
         }
-        Revision revision = RowEffect.revisionOf(command);
-        return revision == null ? SlotSet.NONE : SlotSet.of(revision.slot());
+        return SlotSet.of(
+                RowEffect.slotsOf(command).stream().mapToInt(RowEffect.Slot::number).toArray());
     }
 
     @Override

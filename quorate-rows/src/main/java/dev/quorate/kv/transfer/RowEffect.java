@@ -10,21 +10,30 @@ import dev.quorate.kv.keyspace.SlotRevisions;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.MalformedBytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What one run of a handler has changed in a slot, as the log carries it. Applying it needs none
-/// of the application's classes.
+/// What one run of a handler or of a transaction's body has changed, as the log carries it.
+/// Applying it needs none of the application's classes.
 ///
-/// @param expected the revision of the slot on which the handler has run
+/// @param slots all that the run has read or written; the first is that of the revision
 /// @param result for the caller; empty for a timer
 /// @param writes commands of [RowWrites]
-public record RowEffect(Revision revision, long expected, Bytes result, List<Bytes> writes) {
+public record RowEffect(Revision revision, List<Slot> slots, Bytes result, List<Bytes> writes) {
+    /// A slot that a run has used.
+    ///
+    /// @param expected its revision, on which the run rests
+    /// @param isWritten whether it gets the new revision; the only slot of an effect always does
+    public record Slot(int number, long expected, boolean isWritten) {}
+
     /// Size of the writes that one entry carries; a result of 1 MiB fits beside them.
     public static final int PART_BYTES = 2 << 20;
+
+    private static final int SLOT_BYTES = 4 + 8 + 1;
 
     /// Encodes the effect. Writes that exceed `partBytes` go ahead in parts (rule E11).
     public Evaluation.Effect encode(long requestId, int partBytes) {
@@ -38,14 +47,39 @@ public record RowEffect(Revision revision, long expected, Bytes result, List<Byt
                             .finish());
         }
         Bytes command =
-                begin(EffectCommands.EFFECT)
-                        .i32(revision.slot())
-                        .i64(expected)
-                        .i32(parts.size())
+                head().i32(parts.size())
                         .bytes(result)
                         .bytes(Bytes.read(body, body.remaining()))
                         .finish();
         return new Evaluation.Effect(requestId, revision, parts, command);
+    }
+
+    private BytesWriter head() {
+        if (slots.size() == 1) {
+            return begin(EffectCommands.EFFECT)
+                    .i32(revision.slot())
+                    .i64(slots.getFirst().expected());
+        }
+        BytesWriter out = begin(EffectCommands.EFFECT_OF_SLOTS).i32(slots.size());
+        slots.forEach(
+                slot -> out.i32(slot.number()).i64(slot.expected()).u8(slot.isWritten() ? 1 : 0));
+        return out;
+    }
+
+    /// @param in stands behind the revision
+    private static List<Slot> readSlots(int kind, BytesReader in) {
+        if (kind == EffectCommands.EFFECT) {
+            return List.of(new Slot(RowWrites.slotOf(in), in.i64(), /* isWritten= */ true));
+        }
+        int count = in.count(SLOT_BYTES);
+        if (count < 2) {
+            throw new MalformedBytes("an effect of " + count + " slots");
+        }
+        List<Slot> slots = new ArrayList<>(count);
+        while (slots.size() < count) {
+            slots.add(new Slot(RowWrites.slotOf(in), in.i64(), in.u8() != 0));
+        }
+        return slots;
     }
 
     private BytesWriter begin(byte kind) {
@@ -59,12 +93,20 @@ public record RowEffect(Revision revision, long expected, Bytes result, List<Byt
 
     /// The revision that such a command creates; null unless it is an effect.
     public static @Nullable Revision revisionOf(Bytes command) {
-        BytesReader in = new BytesReader(command);
-        if (in.u8() != EffectCommands.PREFIX || in.u8() != EffectCommands.EFFECT) {
-            return null;
+        long micros = EffectCommands.revisionAt(command, 0);
+        return micros == 0 ? null : new Revision(slotsOf(command).getFirst().number(), micros);
+    }
+
+    /// The slots that such a command names; none unless it is an effect.
+    public static List<Slot> slotsOf(Bytes command) {
+        if (EffectCommands.revisionAt(command, 0) == 0) {
+            return List.of();
         }
-        long micros = in.i64();
-        return new Revision(RowWrites.slotOf(in), micros);
+        BytesReader in = new BytesReader(command);
+        in.u8();
+        int kind = in.u8();
+        in.i64();
+        return readSlots(kind, in);
     }
 
     /// Executes such a command.
@@ -78,32 +120,47 @@ public record RowEffect(Revision revision, long expected, Bytes result, List<Byt
         }
         BytesReader in = new BytesReader(entry.command());
         in.u8();
-        switch (in.u8()) {
+        int kind = in.u8();
+        switch (kind) {
             case EffectCommands.PART -> revisions.keepPart(in.i64(), in.i32(), in.bytes());
-            case EffectCommands.EFFECT -> {
-                return store(in, keys, revisions);
+            case EffectCommands.EFFECT, EffectCommands.EFFECT_OF_SLOTS -> {
+                return store(kind, in, keys, revisions);
             }
             default -> throw new UnknownCommand("entry " + entry.index() + " is no known effect");
         }
         return Bytes.EMPTY;
     }
 
-    private static Bytes store(BytesReader in, Keyspace keys, SlotRevisions revisions) {
+    private static Bytes store(int kind, BytesReader in, Keyspace keys, SlotRevisions revisions) {
         long revision = in.i64();
-        int slot = RowWrites.slotOf(in);
-        long expected = in.i64();
+        List<Slot> slots = readSlots(kind, in);
         int parts = in.i32();
         Bytes result = in.bytes();
         Bytes body = joined(revisions, revision, parts, in.bytes());
         revisions.dropParts();
-        if (body == null || revisions.of(slot) != expected) {
+        if (body == null || !isCurrent(slots, revisions)) {
             return EffectCommands.STALE;
         }
         for (Bytes write : new BytesReader(body).list()) {
             RowWrites.apply(Objects.requireNonNull(RowWrites.body(write)), keys, keys.changes());
         }
-        revisions.set(slot, revision);
+        for (Slot slot : slots) {
+            if (slot.isWritten()) {
+                revisions.set(slot.number(), revision);
+            }
+        }
         return result;
+    }
+
+    /// A slot that was only read counts, too, or two transactions could each change what the other
+    /// has read (write skew).
+    private static boolean isCurrent(List<Slot> slots, SlotRevisions revisions) {
+        for (Slot slot : slots) {
+            if (revisions.of(slot.number()) != slot.expected()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Null if a part was not applied.

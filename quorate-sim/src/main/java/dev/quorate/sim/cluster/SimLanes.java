@@ -97,7 +97,7 @@ public final class SimLanes {
 
     /// Makes the next batch of a group's state machine take this much longer.
     public void prolong(GroupId group, long nanos) {
-        longBatchNanos.put(group, nanos);
+        longBatchNanos.merge(group, nanos, Long::sum);
     }
 
     private long applyNanos(GroupId group) {

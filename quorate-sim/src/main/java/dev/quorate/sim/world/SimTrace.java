@@ -176,6 +176,7 @@ public final class SimTrace {
             case NodeInput.Transact _ -> 607;
             case NodeInput.EvaluatorMode(var _, var mode) -> 617 + mode.markerIndex();
             case NodeInput.Evaluated done -> 619 + done.results().size();
+            case NodeInput.Yielded _ -> 643;
             case NodeInput.QueryDetached _ -> 631;
             case NodeInput.Inspected inspected ->
                     CheckCodec.encode(inspected.response()).hashCode();
@@ -230,6 +231,7 @@ public final class SimTrace {
             case NodeEffect.Dismissed(var _) -> 263;
             case NodeEffect.Transact _ -> 613;
             case NodeEffect.Evaluate(var _, var batch) -> 641 + batch.logMicros();
+            case NodeEffect.Resume _ -> 647;
             case NodeEffect.KeepMetadata(var now) -> hashOf(now, 269);
             case NodeEffect.OfferMetadata(var now) -> hashOf(now, 271);
             case NodeEffect.RestoreMetadata(var _, var meta) -> meta.index() * 277;

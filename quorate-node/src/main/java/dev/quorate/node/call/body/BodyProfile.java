@@ -64,7 +64,8 @@ public final class BodyProfile {
 
     /// Counts a run.
     ///
-    /// @param isShared whether it has shared the locks of several slots with another transaction
+    /// @param isShared whether it has shared locks with another transaction that no leader could
+    ///   have spared it
     synchronized void ran(boolean isShared) {
         sharedPart += WEIGHT * ((isShared ? 1 : 0) - sharedPart);
     }

@@ -24,6 +24,7 @@ import dev.quorate.service.WorkingKey;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.SlotSet;
 import dev.quorate.types.Unicode;
 import java.util.Objects;
 import java.util.Set;
@@ -39,11 +40,13 @@ final class OpenTransaction implements Transaction {
     private final BodyScope scope;
 
     /// @param usedServices receives the names of those that the body uses
-    OpenTransaction(ClientNode node, KeyWorkspace workspace, Set<String> usedServices) {
+    OpenTransaction(
+            ClientNode node, KeyWorkspace workspace, Set<String> usedServices, SlotSet declared) {
         this.node = node;
         this.workspace = workspace;
         this.usedServices = usedServices;
         scope = new BodyScope(node.versions());
+        scope.locks(declared);
     }
 
     <R extends @Nullable Object> R run(Function<Transaction, R> body) {
@@ -112,6 +115,7 @@ final class OpenTransaction implements Transaction {
         }
         scope.requireActive(type.name(), call.request().version(), call.handler().isWrite());
         usedServices.add(type.name());
+        scope.locks(key);
         EntityResult result;
         try {
             // the replicas store these rows without running the handler
@@ -169,6 +173,7 @@ final class OpenTransaction implements Transaction {
         }
         scope.requireActive(service, 1, /* isWrite= */ false);
         usedServices.add(service.name());
+        scope.locks(key);
         Bytes answer;
         try {
             answer = request.apply(workspace.copyOf(service, key, node.code()));

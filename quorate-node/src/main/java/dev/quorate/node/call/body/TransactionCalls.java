@@ -27,6 +27,8 @@ import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.SlotSet;
@@ -101,24 +103,27 @@ public final class TransactionCalls {
         BodyProfile profile = profiles.get(body.getClass());
         Declared declared = declare(keys, profile.used);
         Function<KeyWorkspace, R> run =
-                workspace -> new OpenTransaction(node, workspace, profile.used).run(body);
-        SlotTransaction local =
-                SlotTransaction.of(node, profile, keys.getFirst(), declared.slots());
+                workspace ->
+                        new OpenTransaction(node, workspace, profile.used, declared.slots())
+                                .run(body);
+        GroupTransaction local =
+                GroupTransaction.of(node, profile, keys.getFirst(), declared.slots());
         return local == null
                 ? new Call<R>(declared, run, deadline).start()
-                : startInSlot(local, declared, run, deadline);
+                : startAsEffect(local, declared, run, deadline);
     }
 
     /// The result of the effect is the number of its run, so the body's own needs no codec.
-    private <R extends @Nullable Object> CompletableFuture<R> startInSlot(
-            SlotTransaction local,
+    private <R extends @Nullable Object> CompletableFuture<R> startAsEffect(
+            GroupTransaction local,
             Declared declared,
             Function<KeyWorkspace, R> run,
             Duration deadline) {
         AtomicInteger runs = new AtomicInteger();
         Map<Integer, CompletableFuture<R>> endings = new ConcurrentHashMap<>();
-        Function<KeyWorkspace, Bytes> numbered =
-                workspace -> {
+        Function<EntityHost.Copy, Bytes> numbered =
+                copy -> {
+                    KeyWorkspace workspace = new KeyWorkspace(copy);
                     int number = runs.incrementAndGet();
                     CompletableFuture<R> ending = new CompletableFuture<>();
                     endings.put(number, ending);
@@ -132,6 +137,7 @@ public final class TransactionCalls {
                 };
         return local.<R>start(
                 /* id= */ null,
+                node.id().value(),
                 numbered,
                 number -> Objects.requireNonNull(endings.get(new BytesReader(number).i32())),
                 left -> new Call<R>(declared, run, left).start(),
@@ -152,11 +158,19 @@ public final class TransactionCalls {
             KeptResult place =
                     new KeptResult.InMemory(SessionKey.of(id, KeySlot.vshardOfSlot(slot)), slot);
             kept =
-                    attemptOnce(
-                            place,
-                            /* digest= */ null,
-                            keys,
-                            new Once<R>(profiles.get(body.getClass()), codec, body, isFirst),
+                    await(
+                            startOnce(
+                                    place,
+                                    /* digest= */ null,
+                                    keys,
+                                    new Once<R>(
+                                            new Source(
+                                                    profiles.get(body.getClass()),
+                                                    node.id().value()),
+                                            codec,
+                                            body,
+                                            isFirst),
+                                    deadline),
                             deadline);
         } catch (RejectedException rejected) {
             if (isFirst.get() && rejected.outcome().code() == Outcome.Code.INVALID) {
@@ -178,13 +192,15 @@ public final class TransactionCalls {
             Duration deadline) {
         KeptResult place = KeptResult.of(node, "transaction", idempotencyKey);
         return valueOf(
-                attemptOnce(
-                        place,
-                        /* digest= */ null,
-                        keys,
-                        profiles.get(body.getClass()),
-                        codec,
-                        body,
+                await(
+                        startOnce(
+                                place,
+                                /* digest= */ null,
+                                keys,
+                                new Source(profiles.get(body.getClass()), node.id().value()),
+                                codec,
+                                body,
+                                deadline),
                         deadline),
                 codec);
     }
@@ -209,39 +225,45 @@ public final class TransactionCalls {
     /// Like [#runOnce], but a rejection concerns only this call.
     ///
     /// @param digest of the caller's message, which a repetition must have too; null for none
-    /// @return the kept result: an [EntityResult.Refused] or a [ServiceAnswer]
-    /// @throws EntityException if the result belongs to another message
-    public <R extends @Nullable Object> Bytes attemptOnce(
+    /// @return the kept result: an [EntityResult.Refused] or a [ServiceAnswer]. It fails with an
+    ///   [EntityException] if that belongs to another message, and may complete on the reactor
+    public <R extends @Nullable Object> CompletableFuture<Bytes> startOnce(
             KeptResult place,
             @Nullable Long digest,
             List<byte[]> keys,
-            BodyProfile profile,
+            Source source,
             Codec<R> codec,
             Function<Transaction, R> body,
             Duration deadline) {
-        return attemptOnce(
-                place,
-                digest,
-                keys,
-                new Once<R>(profile, codec, body, new AtomicBoolean()),
-                deadline);
+        CompletableFuture<Bytes> kept =
+                startOnce(
+                        place,
+                        digest,
+                        keys,
+                        new Once<R>(source, codec, body, new AtomicBoolean()),
+                        deadline);
+        return digest == null
+                ? kept
+                : kept.thenApply(one -> resultWith(digest, new BytesReader(one)));
     }
+
+    /// Where a transaction comes from.
+    ///
+    /// @param caller see [dev.quorate.entity.wire.EntityRequest.Caller#id]
+    public record Source(BodyProfile profile, long caller) {}
 
     /// @param isFirst is set if no result was kept
     private record Once<R extends @Nullable Object>(
-            BodyProfile profile,
-            Codec<R> codec,
-            Function<Transaction, R> body,
-            AtomicBoolean isFirst) {}
+            Source source, Codec<R> codec, Function<Transaction, R> body, AtomicBoolean isFirst) {}
 
-    private <R extends @Nullable Object> Bytes attemptOnce(
+    private <R extends @Nullable Object> CompletableFuture<Bytes> startOnce(
             KeptResult place,
             @Nullable Long digest,
             List<byte[]> keys,
             Once<R> once,
             Duration deadline) {
-        Set<String> used = once.profile().used;
-        Declared own = declare(keys, used);
+        BodyProfile profile = once.source().profile();
+        Declared own = declare(keys, profile.used);
         own.reads().add(place.query());
         Declared declared =
                 new Declared(
@@ -250,9 +272,9 @@ public final class TransactionCalls {
                 workspace -> {
                     Bytes kept = workspace.keptResult(place, node.code());
                     once.isFirst().set(kept == null);
-                    once.profile().ran(workspace.isShared() && declared.slots().size() > 1);
+                    profile.ran(workspace.isShared() && !mayBeEffect(declared.slots()));
                     if (kept == null) {
-                        Bytes result = resultOf(workspace, used, once.codec(), once.body());
+                        Bytes result = resultOf(workspace, once, declared.slots());
                         kept =
                                 digest == null
                                         ? result
@@ -261,19 +283,32 @@ public final class TransactionCalls {
                     }
                     return kept;
                 };
-        SlotTransaction local =
-                SlotTransaction.of(node, once.profile(), keys.getFirst(), declared.slots());
-        CompletableFuture<Bytes> started =
-                local != null && digest == null && place instanceof KeptResult.InMemory memory
-                        ? local.<Bytes>start(
-                                memory.key(),
-                                workspace -> resultOf(workspace, used, once.codec(), once.body()),
-                                CompletableFuture::completedFuture,
-                                left -> new Call<>(declared, body, left).start(),
-                                deadline)
-                        : new Call<>(declared, body, deadline).start();
-        Bytes kept = await(started, deadline);
-        return digest == null ? kept : resultWith(digest, new BytesReader(kept));
+        GroupTransaction local =
+                GroupTransaction.of(node, profile, keys.getFirst(), declared.slots());
+        // the log keeps the result of a session write, and does not run its repetition
+        SessionKey id = place instanceof KeptResult.InMemory memory ? memory.key() : null;
+        return local == null || (id != null && digest != null)
+                ? new Call<>(declared, body, deadline).start()
+                : local.<Bytes>start(
+                        id,
+                        once.source().caller(),
+                        copy ->
+                                id == null
+                                        ? body.apply(new KeyWorkspace(copy))
+                                        : resultOf(new KeyWorkspace(copy), once, declared.slots()),
+                        CompletableFuture::completedFuture,
+                        left -> new Call<>(declared, body, left).start(),
+                        deadline);
+    }
+
+    /// Whether the leader of these slots would need no locks.
+    private boolean mayBeEffect(SlotSet slots) {
+        if (node.entities() == null
+                || !ClusterFeature.GROUP_EFFECTS.isIn(node.clusterVersion().getAsInt())) {
+            return slots.size() == 1;
+        }
+        List<GroupId> owners = node.owners().get();
+        return !owners.isEmpty() && slots.byGroup(vshard -> owners.get(vshard.value())).size() == 1;
     }
 
     private static Bytes resultWith(long digest, BytesReader kept) {
@@ -292,12 +327,13 @@ public final class TransactionCalls {
     }
 
     private <R extends @Nullable Object> Bytes resultOf(
-            KeyWorkspace workspace,
-            Set<String> used,
-            Codec<R> codec,
-            Function<Transaction, R> body) {
+            KeyWorkspace workspace, Once<R> once, SlotSet declared) {
+        Set<String> used = once.source().profile().used;
+        Codec<R> codec = once.codec();
         try {
-            Bytes encoded = codec.encode(new OpenTransaction(node, workspace, used).run(body));
+            Bytes encoded =
+                    codec.encode(
+                            new OpenTransaction(node, workspace, used, declared).run(once.body()));
             var _ = codec.decode(encoded); // fails before the commit, and not after it
             return new ServiceAnswer.Value(encoded).encode();
         } catch (Refusal refusal) {

@@ -15,10 +15,11 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Compares the costs of calls with `budgets.txt`, which explains them. `-Dbudgets.rewrite=true`
-/// sets all budgets a tenth above the present costs.
+/// lowers budgets to a tenth above the present costs, and adds those of new calls.
 class CostBudgetTest {
     private static final Path BUDGETS = Path.of("src/test/resources/budgets.txt");
     private static final double MARGIN = 1.1;
@@ -36,7 +37,7 @@ class CostBudgetTest {
     @Test
     void callsStayWithinTheirBudgets() throws IOException {
         Map<String, Costs> costs = measure(1);
-        System.err.println("Costs per call:\n" + String.join("\n", table(costs, 1)));
+        System.err.println("Costs per call:\n" + String.join("\n", table(costs)));
         if (Boolean.getBoolean("budgets.rewrite")) {
             List<String> lines = new ArrayList<>(Files.readAllLines(BUDGETS));
             lines.removeIf(line -> !line.startsWith("#"));
@@ -44,7 +45,9 @@ class CostBudgetTest {
             for (int seed : OTHER_SEEDS) {
                 measure(seed).forEach((call, used) -> highest.merge(call, used, Costs::max));
             }
-            lines.addAll(table(highest, MARGIN));
+            Map<String, Costs> former = readBudgets();
+            highest.replaceAll((call, used) -> budgetOf(used, former.get(call)));
+            lines.addAll(table(highest));
             Files.write(BUDGETS, lines);
         }
 
@@ -53,6 +56,18 @@ class CostBudgetTest {
         List<String> findings = new ArrayList<>();
         costs.forEach((call, used) -> compare(call, used, budgets.get(call), findings));
         assertThat(findings).isEmpty();
+    }
+
+    private static Costs budgetOf(Costs highest, @Nullable Costs former) {
+        return new Costs(
+                IntStream.range(0, Costs.NAMES.size())
+                        .mapToObj(i -> {
+                            double budget = Math.max(highest.amounts().get(i) * MARGIN, BUDGET_MIN);
+                            return former == null
+                                    ? budget
+                                    : Math.min(budget, former.amounts().get(i));
+                        })
+                        .toList());
     }
 
     private static void compare(String call, Costs costs, Costs budgets, List<String> findings) {
@@ -73,6 +88,7 @@ class CostBudgetTest {
 
     private static Map<String, Costs> measure(int seed) {
         Map<String, Costs> costs = measure(seed, cluster -> new EntityCalls(cluster).measure());
+        costs.putAll(measure(seed, cluster -> new EntityCalls(cluster).measureWithOneGroup()));
         costs.putAll(measure(seed, cluster -> new StoreCalls(cluster).measure()));
         return costs;
     }
@@ -95,7 +111,7 @@ class CostBudgetTest {
         return costs;
     }
 
-    private static List<String> table(Map<String, Costs> costs, double factor) {
+    private static List<String> table(Map<String, Costs> costs) {
         List<String> lines = new ArrayList<>(List.of(row("call", "callers", Costs.NAMES)));
         costs.forEach((call, used) ->
                 lines.add(
@@ -103,17 +119,13 @@ class CostBudgetTest {
                                 call.split(" ", 2)[0],
                                 call.split(" ", 2)[1],
                                 IntStream.range(0, Costs.NAMES.size())
-                                        .mapToObj(i ->
-                                                cell(i, used.amounts().get(i) * factor, factor))
+                                        .mapToObj(i -> cell(i, used.amounts().get(i)))
                                         .toList())));
         return lines;
     }
 
-    private static String cell(int column, double amount, double factor) {
-        return String.format(
-                Locale.ROOT,
-                column == Costs.ALLOCATED ? "%.0f" : "%.2f",
-                factor > 1 ? Math.max(amount, BUDGET_MIN) : amount);
+    private static String cell(int column, double amount) {
+        return String.format(Locale.ROOT, column == Costs.ALLOCATED ? "%.0f" : "%.2f", amount);
     }
 
     private static String row(String call, String callers, List<String> cells) {

@@ -14,7 +14,7 @@ import java.util.Map;
 
 /// Runs calls on three nodes without faults, and measures their [Costs].
 final class CountedCalls {
-    private static final int GROUPS = 16;
+    static final int GROUPS = 16;
 
     static final StoreMachine.Sizes SIZES = new StoreMachine.Sizes(4 << 20, RowMachine.SWEEP_MAX);
 
@@ -47,11 +47,11 @@ final class CountedCalls {
     private int started;
     private int ended;
 
-    CountedCalls(SimProgram program) {
+    CountedCalls(SimProgram program, int groups) {
         this.program = program;
         program.cluster.create(
                 program,
-                SimConfig.ordinary(3, GROUPS)
+                SimConfig.ordinary(3, groups)
                         .withTiming(RARE_HEARTBEATS)
                         .withRoomForServices()
                         .withLargeSegments(),
@@ -61,6 +61,8 @@ final class CountedCalls {
         program.cluster.simulation().compareReplicasEvery(Duration.ofDays(1)).heal();
         program.cluster.await(
                 "the cluster", ClusterRest.LIMIT, new ClusterRest(program)::unfinished);
+        // the first run of each periodic task loads classes, which allocates
+        program.cluster.simulation().run(Duration.ofMinutes(1));
     }
 
     /// @param end closes the client, which then acknowledges its results

@@ -84,6 +84,7 @@ final class EntityCalls {
         program = new SimEntities(cluster, entities, entities);
         program.sizes = CountedCalls.SIZES;
         program.partBytes = RowEffect.PART_BYTES;
+        program.stepNanos = 20_000;
         program.tasks = _ -> Tasks.of().on(Job.class, (_, job) -> new Arrive(job.number()));
         ports =
                 new ClientPorts(
@@ -100,7 +101,7 @@ final class EntityCalls {
 
     Map<String, Costs> measure() {
         try {
-            CountedCalls calls = new CountedCalls(program);
+            CountedCalls calls = new CountedCalls(program, CountedCalls.GROUPS);
             ports.awaitNodes();
             IntFunction<String> near = partners(/* isInSameGroup= */ true)::get;
             IntFunction<String> far = partners(/* isInSameGroup= */ false)::get;
@@ -131,12 +132,8 @@ final class EntityCalls {
                     (number, done) -> call(transfer(number, near.apply(number)), done));
             measure(
                     calls,
-                    "transaction-in-group-once",
-                    (number, done) ->
-                            call(
-                                    transfer(number, near.apply(number))
-                                            .once("once" + ++idempotencyKeys),
-                                    done));
+                    "transaction-once",
+                    (number, done) -> once(number, near.apply(number), done));
             measure(
                     calls,
                     "transaction-across-groups",
@@ -162,6 +159,25 @@ final class EntityCalls {
         } finally {
             program.close();
         }
+    }
+
+    /// Only with one group is the result of an idempotency key always in that of its transaction.
+    Map<String, Costs> measureWithOneGroup() {
+        try {
+            CountedCalls calls = new CountedCalls(program, 1);
+            ports.awaitNodes();
+            measure(
+                    calls,
+                    "transaction-once-one-group",
+                    (number, done) -> once(number, "partner" + number, done));
+            return calls.results;
+        } finally {
+            program.close();
+        }
+    }
+
+    private void once(int number, String to, Runnable done) {
+        call(transfer(number, to).once("once" + ++idempotencyKeys), done);
     }
 
     private void measure(CountedCalls calls, String name, CountedCalls.Call call) {

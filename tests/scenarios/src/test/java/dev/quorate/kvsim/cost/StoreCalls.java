@@ -34,7 +34,7 @@ final class StoreCalls extends SimProgram {
     }
 
     Map<String, Costs> measure() {
-        CountedCalls calls = new CountedCalls(this);
+        CountedCalls calls = new CountedCalls(this, CountedCalls.GROUPS);
         calls.measure(
                 "SET", (number, done) -> call("+OK", done, "set", "key" + number, VALUE), () -> {});
         calls.measure("GET", (number, done) -> call(VALUE, done, "get", "key" + number), () -> {});

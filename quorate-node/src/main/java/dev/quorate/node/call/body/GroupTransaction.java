@@ -19,39 +19,47 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction whose keys share a slot that this node leads. It is first tried as one effect, and
-/// takes locks if that is rejected (rules E14 and E15, ADR 104).
+/// A transaction whose declared keys lie in one group that this node leads. It is first tried as
+/// one effect, and takes locks if that is rejected (rules G2 to G7, ADR 107).
 ///
 /// @param key the first one
-record SlotTransaction(
-        ClientNode node, EntityHost.Leaders leaders, BodyProfile profile, String key) {
-    /// An effect that is stale this often competes with locks, and should queue with them.
-    private static final int RUNS_MAX = 2;
+public record GroupTransaction(
+        ClientNode node,
+        EntityHost.Leaders leaders,
+        BodyProfile profile,
+        String key,
+        SlotSet slots) {
+    /// Each lock or move that gets between a run and its entry costs a run or two. Taking locks
+    /// then would cost other transactions their runs, so only a long series of such runs does.
+    private static final int RUNS_MAX = 8;
 
     /// Null if the transaction should take locks at once.
-    static @Nullable SlotTransaction of(
+    public static @Nullable GroupTransaction of(
             ClientNode node, BodyProfile profile, byte[] firstKey, SlotSet slots) {
         EntityHost host = node.entities();
         EntityHost.Leaders leaders = host == null ? null : host.leaders();
         if (leaders == null
-                || slots.size() > 1
                 || firstKey.length > EntityLimits.KEY_BYTES
-                || !leaders.leads(slots.first())
+                || !leaders.leads(slots)
                 || !profile.isQuick(node.scheduler().nanos())) {
             return null;
         }
         String key = new String(firstKey, StandardCharsets.UTF_8);
         return Arrays.equals(firstKey, key.getBytes(StandardCharsets.UTF_8))
-                ? new SlotTransaction(node, leaders, profile, key)
+                ? new GroupTransaction(node, leaders, profile, key, slots)
                 : null;
     }
 
+    /// Starts it. The future may complete on the reactor, so nothing that depends on it may block.
+    ///
     /// @param id under which both paths keep the result; null for none
+    /// @param caller see [dev.quorate.entity.wire.EntityRequest.Caller#id]
     /// @param outcomeOf turns the result of the committed run into the caller's
     /// @param underLocks gets the remaining time
-    <R extends @Nullable Object> CompletableFuture<R> start(
+    public <R extends @Nullable Object> CompletableFuture<R> start(
             @Nullable SessionKey id,
-            Function<KeyWorkspace, Bytes> body,
+            long caller,
+            Function<EntityHost.Copy, Bytes> body,
             Function<Bytes, CompletableFuture<R>> outcomeOf,
             Function<Duration, CompletableFuture<R>> underLocks,
             Duration deadline) {
@@ -60,8 +68,7 @@ record SlotTransaction(
         CompletableFuture<R> result = new CompletableFuture<>();
         CompletableFuture<Outcome> attempt =
                 leaders.submit(
-                        key,
-                        id,
+                        new EntityHost.EffectRequest(key, slots, id, caller),
                         copy -> runs.incrementAndGet() > RUNS_MAX ? null : run(body, copy),
                         deadline);
         Consumer<Outcome> next =
@@ -78,7 +85,8 @@ record SlotTransaction(
                                         && node.scheduler().nanos() - endNanos >= 0 ->
                                 result.completeExceptionally(new RejectedException(late));
                         case Outcome.Rejected _ ->
-                                GivingUp.relay(underLocks.apply(node.until(endNanos)), result);
+                                node.scheduler()
+                                        .spawn(() -> takeLocks(underLocks, endNanos, result));
                     }
                 };
         var _ =
@@ -90,14 +98,25 @@ record SlotTransaction(
         return GivingUp.on(attempt, result);
     }
 
-    private @Nullable Bytes run(Function<KeyWorkspace, Bytes> body, EntityHost.Copy copy) {
+    private <R extends @Nullable Object> void takeLocks(
+            Function<Duration, CompletableFuture<R>> underLocks,
+            long endNanos,
+            CompletableFuture<R> result) {
+        try {
+            GivingUp.relay(underLocks.apply(node.until(endNanos)), result);
+        } catch (RuntimeException failure) {
+            result.completeExceptionally(failure);
+        }
+    }
+
+    private @Nullable Bytes run(Function<EntityHost.Copy, Bytes> body, EntityHost.Copy copy) {
         long beganNanos = node.scheduler().nanos();
         if (!profile.begin(beganNanos)) {
             return null;
         }
         Bytes result = null;
         try {
-            result = body.apply(new KeyWorkspace(copy));
+            result = body.apply(copy);
             return result;
         } finally {
             profile.ended(beganNanos, node.scheduler().nanos(), /* isDiscarded= */ result == null);

@@ -18,14 +18,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Transactions within one slot on a real node, where bodies can block.
-class SlotTransactionTest {
+/// Transactions within one group on a real node, where bodies can block.
+class GroupTransactionTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Entity<Long> PURSE =
             Entity.of("purse", 0L)
@@ -79,12 +80,7 @@ class SlotTransactionTest {
         CompletableFuture<Boolean> began = new CompletableFuture<>();
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         int slot = KeySlot.of("slow".getBytes(UTF_8));
-        String neighbour =
-                IntStream.iterate(0, i -> i + 1)
-                        .mapToObj(i -> "k" + i)
-                        .filter(key -> KeySlot.of(key.getBytes(UTF_8)) == (slot ^ 1))
-                        .findFirst()
-                        .orElseThrow();
+        String neighbour = keyIn(slot ^ 1);
         CompletableFuture<Long> slow =
                 transactions.transactAsync(
                         List.of("slow"),
@@ -125,5 +121,68 @@ class SlotTransactionTest {
                     .isSameAs(own);
         }
         assertThat(balance("thrower")).isZero();
+    }
+
+    /// A second run would leave it only half of its deadline.
+    @Test
+    void aSlowBodyRunsOnceIfItHasDeclaredItsKeys() {
+        int slot = KeySlot.of("late".getBytes(UTF_8));
+        String second = keyIn(slot ^ 1);
+        assertThat(balance(second)).isZero();
+        CompletableFuture<Boolean> began = new CompletableFuture<>();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        AtomicInteger runs = new AtomicInteger();
+        CompletableFuture<Long> slow =
+                transactions.transactAsync(
+                        List.of("late", second),
+                        tx -> {
+                            runs.incrementAndGet();
+                            began.complete(true);
+                            released.join();
+                            return tx.ask(PURSE, "late", new Fill(1))
+                                    + tx.ask(PURSE, second, new Fill(1));
+                        });
+        began.join();
+        // the lane replies only after the body has left it
+        assertThat(balance(keyIn(slot ^ 2))).isZero();
+        released.complete(true);
+
+        assertThat(slow.join()).isEqualTo(2);
+        assertThat(runs).hasValue(1);
+    }
+
+    /// If it took locks, it would send further transactions to the locks (rule G6).
+    @Test
+    void aTransactionThatMeetsALockWaitsAndThenRunsOnTheLane() {
+        int slot = KeySlot.of("held".getBytes(UTF_8));
+        String ofOtherGroup = keyIn(slot ^ KeySlot.PER_VSHARD);
+        CompletableFuture<Boolean> began = new CompletableFuture<>();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        CompletableFuture<Boolean> holder =
+                transactions.transactAsync(
+                        List.of("held", ofOtherGroup),
+                        _ -> {
+                            began.complete(true);
+                            return released.join();
+                        });
+        began.join();
+
+        CompletableFuture<String> waiter =
+                transactions.transactAsync(
+                        List.of(keyIn(slot ^ 1), "held"), _ -> Thread.currentThread().getName());
+        // it follows the transaction on the lane
+        assertThat(balance(keyIn(slot ^ 2))).isZero();
+        released.complete(true);
+
+        assertThat(holder.join()).isTrue();
+        assertThat(waiter.join()).contains("apply");
+    }
+
+    private static String keyIn(int slot) {
+        return IntStream.iterate(0, i -> i + 1)
+                .mapToObj(i -> "k" + i)
+                .filter(key -> KeySlot.of(key.getBytes(UTF_8)) == slot)
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -1,0 +1,87 @@
+package dev.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
+import dev.quorate.kv.KvServer;
+import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.message.Read;
+import dev.quorate.message.Write;
+import dev.quorate.node.Quorate;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The client of 0.2.0 calls a node of the current build. It limits its first attempt to two
+/// seconds, whatever its deadline is.
+@Tag("full")
+@Tag("always")
+class ReleasedClientIT {
+    private static final String CALLER =
+            """
+            import dev.quorate.client.QuorateClient;
+            import dev.quorate.message.Read;
+            import dev.quorate.message.Write;
+            import java.time.Duration;
+
+            record SlowAdd() implements Write<Long> {}
+
+            record SlowCount() implements Read<Long> {}
+
+            void main(String[] seed) {
+                try (var client = QuorateClient.builder(seed[0]).deadline(Duration.ofMinutes(1)).connect()) {
+                    var counter = client.entity("counter", "k");
+                    IO.println("added " + counter.ask(new SlowAdd()) + ", read " + counter.ask(new SlowCount()));
+                }
+            }
+            """;
+
+    record SlowAdd() implements Write<Long> {}
+
+    record SlowCount() implements Read<Long> {}
+
+    private static final Entity<Long> COUNTER =
+            Entity.of("counter", 0L)
+                    .onWrite(SlowAdd.class, (counter, _) -> counter.set(slowly(counter.get() + 1)))
+                    .onRead(SlowCount.class, (counter, _) -> slowly(counter.get()));
+
+    private static long slowly(long result) {
+        try {
+            return new CompletableFuture<Long>()
+                    .completeOnTimeout(result, 3, TimeUnit.SECONDS)
+                    .get();
+        } catch (InterruptedException | ExecutionException cause) {
+            throw new IllegalStateException(cause);
+        }
+    }
+
+    @Test
+    void aHandlerMayTakeLongerThanTheFirstAttempt(@TempDir Path directory) throws Exception {
+        String classPath = ReleasedProgram.join(ReleasedVersion.FOURTH.program().classPath());
+        Path source = Files.writeString(directory.resolve("Caller.java"), CALLER);
+        try (Quorate node = Quorate.startSingle(directory.resolve("node"), Entities.of(COUNTER));
+                KvServer listener = KvServer.start(node, ListenerOptions.at("127.0.0.1", 0))) {
+            Process caller =
+                    new ProcessBuilder(
+                                    Path.of(System.getProperty("java.home"), "bin", "java")
+                                            .toString(),
+                                    "-cp",
+                                    classPath,
+                                    source.toString(),
+                                    "127.0.0.1:" + listener.address().getPort())
+                            .redirectErrorStream(true)
+                            .start();
+
+            assertThat(new String(caller.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .contains("added 1, read 1");
+            assertThat(caller.waitFor()).isZero();
+        }
+    }
+}

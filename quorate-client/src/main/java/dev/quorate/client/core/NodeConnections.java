@@ -2,12 +2,9 @@ package dev.quorate.client.core;
 
 import dev.quorate.client.resp.RespValue;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -40,8 +37,7 @@ final class NodeConnections {
     private final RandomGenerator random;
     private final Map<Long, NodeConnection> open = new LinkedHashMap<>();
     private final Map<String, Outage> outages = new LinkedHashMap<>();
-    private final Map<ClientCommand.Pool, Set<Runnable>> waiting =
-            new EnumMap<>(ClientCommand.Pool.class);
+    final WaitingCalls waiting = new WaitingCalls();
     private final ClientObserver observer;
     private long lastId;
     private long refreshNanos;
@@ -180,18 +176,12 @@ final class NodeConnections {
         }
     }
 
-    /// Runs an action once, when [#choose] may have another result for a pool.
-    void await(ClientCommand.Pool pool, Runnable action) {
-        waitingIn(pool).add(action);
+    /// Runs an action once, when [#choose] may have another result for a command.
+    ///
+    /// @param number see [WaitingCalls#nextNumber]
+    void await(ClientCommand command, long number, Runnable action) {
+        waiting.add(WaitingCalls.Room.of(command), number, action);
         planCheck();
-    }
-
-    void stopAwaiting(ClientCommand.Pool pool, Runnable action) {
-        waitingIn(pool).remove(action);
-    }
-
-    private Set<Runnable> waitingIn(ClientCommand.Pool pool) {
-        return waiting.computeIfAbsent(pool, unused -> new LinkedHashSet<>());
     }
 
     /// Whether some node has accepted this client.
@@ -252,12 +242,8 @@ final class NodeConnections {
         if (attempt != null) {
             attempt.replied(reply);
         }
-        Set<Runnable> others = waitingIn(connection.pool);
-        if (!others.isEmpty()) {
-            Runnable oldest = others.iterator().next();
-            others.remove(oldest);
-            oldest.run();
-        }
+        waiting.wakeFirst(
+                new WaitingCalls.Room(connection.pool, attempt != null && attempt.isRead()));
     }
 
     private void untagged(NodeConnection connection, RespValue reply) {
@@ -294,7 +280,7 @@ final class NodeConnections {
             }
             outages.keySet().retainAll(map.addresses());
             refreshNanos = connection.isLoginBrief ? refreshNanos : timers.nanos() + REFRESH_NANOS;
-            wakeAll();
+            waiting.wakeAll();
         }
     }
 
@@ -322,7 +308,7 @@ final class NodeConnections {
                         isFinal));
         refreshSoon();
         connection.close().forEach(attempt -> attempt.broke(sentence));
-        wakeAll();
+        waiting.wakeAll();
     }
 
     /// Notes whether a node could serve a command.
@@ -344,17 +330,8 @@ final class NodeConnections {
         refreshNanos = timers.nanos();
     }
 
-    private void wakeAll() {
-        List<Runnable> all = waiting.values().stream().flatMap(Set::stream).toList();
-        waiting.clear();
-        all.forEach(Runnable::run);
-    }
-
     void planCheck() {
-        if (!isChecking
-                && (staysConnected
-                        || !open.isEmpty()
-                        || waiting.values().stream().anyMatch(some -> !some.isEmpty()))) {
+        if (!isChecking && (staysConnected || !open.isEmpty() || !waiting.isEmpty())) {
             isChecking = true;
             long dueNanos = timers.nanos() + CHECK_NANOS;
             timers.after(CHECK_NANOS, () -> check(timers.nanos() - dueNanos));
@@ -383,7 +360,7 @@ final class NodeConnections {
         if (timers.nanos() - refreshNanos >= 0) {
             refresh();
         }
-        wakeAll();
+        waiting.wakeAll();
         planCheck();
     }
 

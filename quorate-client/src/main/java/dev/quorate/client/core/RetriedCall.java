@@ -42,6 +42,7 @@ public final class RetriedCall {
     private final ClientCore core;
     private final ClientCommand command;
     private final Consumer<CallEnd> listener;
+    private final long number;
     private final long untilNanos;
     private final Runnable resume = this::send;
     private final ClientTimers.Timer deadline;
@@ -73,6 +74,7 @@ public final class RetriedCall {
         this.command = command;
         this.listener = listener;
         this.avoided = avoided;
+        number = core.connections.waiting.nextNumber();
         untilNanos = core.timers.nanos() + limitNanos;
         deadline =
                 core.timers.after(limitNanos, () -> giveUp("TRYAGAIN", "the deadline has passed"));
@@ -126,7 +128,7 @@ public final class RetriedCall {
         }
         RespValue.Failure refusal = connections.refusal();
         if (refusal == null) {
-            connections.await(command.pool(), resume);
+            connections.await(command, number, resume);
         } else {
             fail(refusal.code(), refusal.message());
         }
@@ -152,7 +154,7 @@ public final class RetriedCall {
     /// Replaces the plan for the next attempt.
     private void plan(long delayNanos, Runnable next) {
         core.timers.cancel(pause);
-        core.connections.stopAwaiting(command.pool(), resume);
+        core.connections.waiting.remove(WaitingCalls.Room.of(command), number);
         pause = core.timers.after(delayNanos, next);
     }
 
@@ -330,7 +332,7 @@ public final class RetriedCall {
         hasEnded = true;
         core.timers.cancel(deadline);
         core.timers.cancel(pause);
-        core.connections.stopAwaiting(command.pool(), resume);
+        core.connections.waiting.remove(WaitingCalls.Room.of(command), number);
         if (place != null) {
             place.close();
         }

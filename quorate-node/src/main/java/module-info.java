@@ -45,6 +45,8 @@ module dev.quorate.node {
             dev.quorate.kv,
             dev.quorate.listener,
             dev.quorate.sim;
+    exports dev.quorate.node.call.body to
+            dev.quorate.entities;
     exports dev.quorate.node.call.view to
             dev.quorate.kv;
     exports dev.quorate.node.changes to

@@ -5,7 +5,12 @@ import java.util.random.RandomGenerator;
 
 /// The time of the present step, and the actions that wait for a later one.
 final class ClientTimers {
+    /// The deadlines of a flood pass together. Ending all its calls in one step would keep the
+    /// client from reading replies, and from renewing its session.
+    static final int DEADLINES_PER_STEP_MAX = 64;
+
     private final TreeMap<Timer, Runnable> pending = new TreeMap<>();
+    private final TreeMap<Timer, Runnable> deadlines = new TreeMap<>();
     private ClientTime now;
     private long lastWallMillis;
     private long lastNumber;
@@ -49,28 +54,42 @@ final class ClientTimers {
     }
 
     Timer after(long delayNanos, Runnable action) {
+        return add(pending, delayNanos, action);
+    }
+
+    /// Like [#after], for an action that may wait for a further step, and holds up no other one.
+    Timer deadlineAfter(long delayNanos, Runnable action) {
+        return add(deadlines, delayNanos, action);
+    }
+
+    private Timer add(TreeMap<Timer, Runnable> timers, long delayNanos, Runnable action) {
         Timer timer = new Timer(nanos() + Math.max(0, delayNanos), ++lastNumber);
-        pending.put(timer, action);
+        timers.put(timer, action);
         return timer;
     }
 
     void cancel(Timer timer) {
-        if (timer.number() != 0) {
-            pending.remove(timer);
+        if (timer.number() != 0 && pending.remove(timer) == null) {
+            deadlines.remove(timer);
         }
     }
 
     void runDue() {
-        while (!pending.isEmpty() && pending.firstKey().nanos() - nanos() <= 0) {
+        for (int i = 0; i < DEADLINES_PER_STEP_MAX && untilNanos(deadlines) == 0; i++) {
+            deadlines.pollFirstEntry().getValue().run();
+        }
+        while (untilNanos(pending) == 0) {
             pending.pollFirstEntry().getValue().run();
         }
     }
 
     /// The time until the next action, at most a limit.
     long untilNextNanos(long maxNanos) {
-        return pending.isEmpty()
-                ? maxNanos
-                : Math.min(maxNanos, Math.max(0, pending.firstKey().nanos() - nanos()));
+        return Math.min(maxNanos, Math.min(untilNanos(pending), untilNanos(deadlines)));
+    }
+
+    private long untilNanos(TreeMap<Timer, Runnable> timers) {
+        return timers.isEmpty() ? Long.MAX_VALUE : Math.max(0, timers.firstKey().nanos() - nanos());
     }
 
     /// Exponential backoff with jitter, from 10 ms to a limit.

@@ -77,7 +77,8 @@ public final class RetriedCall {
         number = core.connections.waiting.nextNumber();
         untilNanos = core.timers.nanos() + limitNanos;
         deadline =
-                core.timers.after(limitNanos, () -> giveUp("TRYAGAIN", "the deadline has passed"));
+                core.timers.deadlineAfter(
+                        limitNanos, () -> giveUp("TRYAGAIN", "the deadline has passed"));
         pause = core.timers.after(0, resume);
     }
 
@@ -92,8 +93,8 @@ public final class RetriedCall {
     }
 
     private void send() {
-        if (hasEnded) {
-            return;
+        if (hasEnded || leftNanos() < 0) {
+            return; // its deadline is about to end it
         }
         NodeConnections connections = core.connections;
         NodeConnection connection = connections.choose(core.routes.routed(command), avoided);

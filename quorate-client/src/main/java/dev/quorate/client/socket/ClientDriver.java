@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Steps a [ClientCore] under one lock: on the threads of callers, of sockets, and of a timer.
 /// Thread-safe.
 public final class ClientDriver {
+    private static final long BACKLOG_PAUSE_NANOS = 200_000;
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition earlier = lock.newCondition();
     private final Map<Long, SocketConnection> sockets = new HashMap<>();
@@ -112,7 +114,12 @@ public final class ClientDriver {
         try {
             while (!isStopped) {
                 ClientTime now = now();
-                wakeNanos = now.nanos() + core.step(now, () -> {});
+                long pauseNanos = core.step(now, () -> {});
+                // a backlog of deadlines must not keep the lock from the other threads
+                wakeNanos =
+                        pauseNanos > 0
+                                ? now.nanos() + pauseNanos
+                                : System.nanoTime() + BACKLOG_PAUSE_NANOS;
                 while (!isStopped && wakeNanos - System.nanoTime() > 0) {
                     long unused = earlier.awaitNanos(wakeNanos - System.nanoTime());
                 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Steps one client, and plays its nodes by hand. Those reply to logins and `Q.INFO` at once.
@@ -587,5 +588,26 @@ class ClientCoreTest {
     void aNodeWithProtocol1IsNotAskedForAKey() {
         pay("ada");
         assertThat(last().words()).doesNotContain("WITHKEY");
+    }
+
+    @Test
+    void theDeadlinesOfAFloodPassOverManyStepsAndHoldUpNoRenewal() {
+        heldLock();
+        int flood = 100 * ClientTimers.DEADLINES_PER_STEP_MAX;
+        ClientCommand write =
+                ClientCommand.onKey(ClientCommand.Kind.WRITE, "Q.WRITE", "t", "k", "Add", "{}");
+        step(() ->
+                IntStream.range(0, flood).forEach(unused -> core.call(write, SECOND, ends::add)));
+
+        now = now.plusMillis(4_000);
+        assertThat(core.step(now, () -> {})).isZero();
+
+        assertThat(ends).hasSize(ClientTimers.DEADLINES_PER_STEP_MAX);
+        assertThat(last().text()).startsWith("Q.SESSION RENEW");
+        int before = sent.size();
+        pass(1_000);
+        assertThat(ends).hasSize(flood);
+        assertThat(sent.subList(before, sent.size()))
+                .noneMatch(one -> one.text().startsWith("Q.WRITE"));
     }
 }

@@ -61,7 +61,7 @@ public enum EffectScenario implements CountingScenario {
     private Map<String, Integer> playRandomHandlers(SimCluster cluster) {
         List<SimEntities> created = new ArrayList<>(1);
         RandomEntity handlers =
-                new RandomEntity(cluster.random(), () -> created.getFirst().detachHandler());
+                new RandomEntity(cluster.random(), () -> created.getFirst().handlerTime.detach());
         Entity<?> oldType = handlers.oldType(0);
         Entity<?> type = handlers.type(0);
         Entities after = Entities.of(type);
@@ -107,7 +107,7 @@ public enum EffectScenario implements CountingScenario {
         }
         handlers.misbehaves = false;
         program.settle();
-        program.awaitDetachedCalls();
+        program.handlerTime.awaitDetachedCalls();
         EntityScenario.awaitTimers(program);
         program.run(clients::check);
         requireNoRecords(program);

@@ -2,7 +2,9 @@ package dev.quorate.entities.machine;
 
 import dev.quorate.entity.EntityException;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -22,7 +24,15 @@ final class DetachedCalls {
             Executors.newCachedThreadPool(
                     Thread.ofPlatform().name("quorate-handler").daemon().factory());
 
+    /// For so long, a call that has returned shows how long its class takes.
+    private static final long RETURNED_NANOS = 5_000_000_000L;
+
     private final Queue<LaneCall> running = new ConcurrentLinkedQueue<>();
+
+    /// The slowest recent call of each class of messages that has returned in time.
+    private final Map<String, Returned> slowest = new ConcurrentHashMap<>();
+
+    private record Returned(long endNanos, long tookNanos) {}
 
     /// Runs the last step of a detached call; a simulator delays it.
     volatile Executor endings = Runnable::run;
@@ -41,20 +51,48 @@ final class DetachedCalls {
         running.remove(call);
     }
 
+    /// Notes a call that has returned in time.
+    void returned(LaneCall.Subject subject, long startNanos, long endNanos) {
+        slowest.merge(
+                subject.what(),
+                new Returned(endNanos, endNanos - startNanos),
+                (old, now) ->
+                        old.tookNanos() > now.tookNanos()
+                                        && endNanos - old.endNanos() < RETURNED_NANOS
+                                ? old
+                                : now);
+    }
+
+    /// Whether a recent call of this class has returned after a longer time than this one. A call
+    /// that has waited for others may begin too late, which is no failure of its handler (rule G1).
+    boolean needsLonger(LaneCall.Subject subject, long startNanos, long endNanos) {
+        Returned known = slowest.get(subject.what());
+        return known != null
+                && startNanos - known.endNanos() < RETURNED_NANOS
+                && known.tookNanos() >= endNanos - startNanos;
+    }
+
     /// Whether a further call of this class may begin, and so may need a thread. Otherwise it must
     /// be tried again later (rule G1).
     boolean hasRoomFor(LaneCall.Subject subject) {
-        return running.isEmpty()
-                || running.stream()
-                                .filter(call -> call.subject.what().equals(subject.what()))
-                                .count()
-                        < THREADS_MAX;
+        int threads = 0;
+        int spinning = 0;
+        for (LaneCall call : running) {
+            if (call.isCutShort && call.subject.equals(subject)) {
+                return false;
+            }
+            if (call.subject.what().equals(subject.what())) {
+                threads++;
+                spinning += call.isCutShort && call.isSpinning() ? 1 : 0;
+            }
+        }
+        return threads < THREADS_MAX && spinning < SPINNING_MAX;
     }
 
     /// Why calls without room are refused.
     static String whyFull(LaneCall.Subject subject) {
-        return "the leader already runs %d slow handlers for %s; try again later"
-                .formatted(THREADS_MAX, subject.what());
+        return "the leader is busy with slow handlers for %s; try again later"
+                .formatted(subject.what());
     }
 
     /// Why a handler fails without starting, because earlier ones hang; null if it may start.
@@ -62,10 +100,11 @@ final class DetachedCalls {
         int threads = 0;
         int spinning = 0;
         for (LaneCall call : running) {
-            if (call.isAbandoned() && call.subject.equals(subject)) {
+            boolean hangs = call.isAbandoned() && !call.isCutShort;
+            if (hangs && call.subject.equals(subject)) {
                 return refusal(subject, "an earlier call for this key");
             }
-            if (call.isAbandoned() && call.subject.what().equals(subject.what())) {
+            if (hangs && call.subject.what().equals(subject.what())) {
                 threads++;
                 spinning += call.isSpinning() ? 1 : 0;
             }

@@ -488,6 +488,12 @@ final class EntityEvaluator implements EffectEvaluator {
                 finish(work, ending);
             } else if (isTransaction(work)) {
                 finish(work, CallRun.NEEDS_LOCKS);
+            } else if (one.call().call.isCutShort) {
+                reject(
+                        work,
+                        Outcome.Code.OVERLOADED,
+                        "the message has got less time than its handler takes: send fewer at a"
+                                + " time, or give them a longer deadline");
             } else {
                 queue.addFirst(work.callerId(), work);
             }

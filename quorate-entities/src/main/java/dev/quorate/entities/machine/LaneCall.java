@@ -56,6 +56,9 @@ final class LaneCall implements RowSource {
     private int polls;
     private volatile boolean isAbandoned;
 
+    /// Whether it was abandoned after less time than other calls of its class have needed.
+    volatile boolean isCutShort;
+
     /// @param rows those of the lane
     /// @param freezer opens a view of the same rows; called on the lane
     /// @param deadlineNanos after which its caller does not wait

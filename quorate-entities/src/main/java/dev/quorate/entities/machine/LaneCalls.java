@@ -6,6 +6,7 @@ import dev.quorate.entity.EntityException;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -33,13 +34,15 @@ final class LaneCalls {
     /// A call that has left the lane.
     static final class Detached {
         final LaneCall call;
+        private final long startNanos;
         private long limitNanos;
         private volatile boolean hasEnded;
         private volatile @Nullable Object result;
         private @Nullable EntityException timeout;
 
-        private Detached(LaneCall call) {
+        private Detached(LaneCall call, long startNanos) {
             this.call = call;
+            this.startNanos = startNanos;
         }
 
         /// Whether it has a result, or will have none.
@@ -148,7 +151,7 @@ final class LaneCalls {
         }
         current = null;
         (left.call.isRead ? ofReads : ofWrites).exhaust();
-        Detached away = new Detached(left.call);
+        Detached away = new Detached(left.call, nowNanos);
         away.limitNanos =
                 nowNanos
                         + Math.clamp(
@@ -165,21 +168,34 @@ final class LaneCalls {
 
     /// Abandons the calls whose time is over, and forgets those that have ended.
     void expire(long nowNanos) {
-        for (Detached away : detached) {
+        for (Iterator<Detached> all = detached.iterator(); all.hasNext(); ) {
+            Detached away = all.next();
             if (!away.isOver() && nowNanos - away.limitNanos >= 0) {
-                LaneCall.Subject subject = away.call.subject;
-                away.timeout =
-                        new EntityException(
-                                EntityException.Kind.HANDLER_FAILED,
-                                "the handler for "
-                                        + subject.what()
-                                        + " has not returned in time: correct it, or give the call"
-                                        + " a longer deadline");
-                away.call.abandon();
-                handlers.report("Timeout in " + subject.what(), subject.name(), away.timeout);
+                abandon(away);
+            }
+            if (away.isOver()) {
+                all.remove();
+                if (!away.call.isAbandoned()) {
+                    node.returned(away.call.subject, away.startNanos, nowNanos);
+                }
             }
         }
-        detached.removeIf(Detached::isOver);
+    }
+
+    private void abandon(Detached away) {
+        LaneCall.Subject subject = away.call.subject;
+        away.call.isCutShort = node.needsLonger(subject, away.startNanos, away.limitNanos);
+        away.call.abandon();
+        if (!away.call.isCutShort) {
+            away.timeout =
+                    new EntityException(
+                            EntityException.Kind.HANDLER_FAILED,
+                            "the handler for "
+                                    + subject.what()
+                                    + " has not returned in time: correct it, or give the call"
+                                    + " a longer deadline");
+            handlers.report("Timeout in " + subject.what(), subject.name(), away.timeout);
+        }
     }
 
     boolean hasDetached() {

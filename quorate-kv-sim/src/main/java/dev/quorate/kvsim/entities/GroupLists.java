@@ -305,7 +305,7 @@ public final class GroupLists {
 
     private void detachAt(Plan plan, int usedKeys) {
         if (plan.kind() == Kind.SLOW && plan.slowAt() == usedKeys) {
-            program.detachHandler();
+            program.handlerTime.detach();
         }
     }
 
@@ -325,7 +325,7 @@ public final class GroupLists {
     /// Ends the load, and returns the lists.
     private Map<String, List<Long>> check() {
         program.settle();
-        program.awaitDetachedCalls();
+        program.handlerTime.awaitDetachedCalls();
         Map<String, List<Long>> all = lists();
         Map<Integer, SlotList> bySlot = new TreeMap<>();
         all.forEach((key, numbers) -> {

@@ -3,6 +3,7 @@ package dev.quorate.kvsim.entities;
 import dev.quorate.api.NotYet;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityException;
 import dev.quorate.kvsim.StoreScenario;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.redis.CrossSlotMix;
@@ -10,6 +11,7 @@ import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.node.EntityRef;
 import dev.quorate.sim.SimCluster;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
@@ -21,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One node sends a burst of slow writes, reads or timers to a group, and another one keeps calling
@@ -30,10 +33,11 @@ import org.jspecify.annotations.Nullable;
 /// taken for stalled.
 public final class LaneBursts {
     private static final int BURST = 60;
-    private static final long HANDLER_NANOS = 15_000_000;
 
-    /// A message passes the lane about ten times, and each step may queue behind a handler.
-    private static final int HANDLERS_PER_CALL_MAX = BURST / 2;
+    /// Enough for six deliveries.
+    private static final int MESSAGES = 1_500;
+
+    private static final long HANDLER_NANOS = 15_000_000;
 
     private static final String TAG = "{burst}";
 
@@ -50,6 +54,12 @@ public final class LaneBursts {
 
     record Wake(long atMicros) implements Write<Long> {}
 
+    record SendMany() implements Write<Long> {}
+
+    record Counted() implements Write<Long> {}
+
+    record DetachedWrite() implements Write<Long> {}
+
     record QuickWrite() implements Write<Long> {}
 
     record QuickRead() implements Read<Long> {}
@@ -59,9 +69,16 @@ public final class LaneBursts {
     record Await(long count) implements Read<Long> {}
 
     private enum Probe {
-        WRITE,
-        READ,
-        MESSAGE
+        WRITE(BURST / 4),
+        READ(BURST / 4),
+        MESSAGE(BURST / 2);
+
+        /// Each time that it passes the lane, it may queue behind a handler.
+        final int handlersMax;
+
+        Probe(int handlersMax) {
+            this.handlersMax = handlersMax;
+        }
     }
 
     private final Entity<Long> type =
@@ -90,11 +107,22 @@ public final class LaneBursts {
                                 }
                                 return one.get();
                             })
+                    .onWrite(
+                            SendMany.class,
+                            (one, _) -> {
+                                for (int i = 0; i < MESSAGES; i++) {
+                                    one.send("burst", TAG + i % 8, new Counted());
+                                }
+                                return 0L;
+                            })
+                    .onWrite(Counted.class, (_, _) -> ++this.deliveries)
+                    .onWrite(DetachedWrite.class, (one, _) -> detached(one.set(one.get() + 1)))
                     .onRead(QuickRead.class, (one, _) -> one.get());
     private final SimEntities program;
     private final SimCluster cluster;
     private int slowRuns;
     private long messages;
+    private long deliveries;
     private @Nullable NodeId sender;
 
     public LaneBursts(SimCluster cluster) {
@@ -105,13 +133,18 @@ public final class LaneBursts {
 
     private long slowly(long result) {
         slowRuns++;
-        program.occupyLane(TAG, HANDLER_NANOS);
+        program.handlerTime.occupyLane(TAG, HANDLER_NANOS);
+        return result;
+    }
+
+    private long detached(long result) {
+        program.handlerTime.detach();
         return result;
     }
 
     public Map<String, Integer> play() {
         try {
-            program.stepNanos = 20_000;
+            program.handlerTime.stepNanos = 20_000;
             program.startWithoutFaults(
                     StoreScenario.STORE_CALM
                             .config(program.random)
@@ -124,7 +157,7 @@ public final class LaneBursts {
             program.spawn(_ -> program.callLeader(TAG, node -> burst(node, kind)));
             cluster.await(
                     "the burst", ClusterRest.LIMIT, () -> slowRuns > 0 ? "" : "it has not begun");
-            if (slowRuns > HANDLERS_PER_CALL_MAX) {
+            if (slowRuns > Probe.WRITE.handlersMax) {
                 throw cluster.unsafe("the lane has run " + slowRuns + " slow handlers in one step");
             }
             program.run(_ -> {
@@ -135,7 +168,7 @@ public final class LaneBursts {
                             program.callAny(
                                     node -> !node.process().id.equals(sender),
                                     node -> call(node, probe));
-                    if (slowRuns - before > HANDLERS_PER_CALL_MAX) {
+                    if (slowRuns - before > probe.handlersMax) {
                         throw cluster.unsafe(
                                 "%s has waited for %d handlers of a burst of %s"
                                         .formatted(probe, slowRuns - before, kind));
@@ -144,6 +177,10 @@ public final class LaneBursts {
             });
             program.settle();
             waitBehindALock();
+            waitBehindSlowCalls();
+            if (kind == Kind.WRITES) {
+                sendBehindABacklog();
+            }
             program.count("bursts of " + kind.name().toLowerCase(Locale.ROOT));
             return program.counts;
         } finally {
@@ -185,6 +222,57 @@ public final class LaneBursts {
         }
     }
 
+    /// Rule G1: senders take turns.
+    private void sendBehindABacklog() {
+        String neighbour = CrossSlotMix.tag(KeySlot.of(Bytes.utf8(TAG).toByteArray()) ^ 1);
+        program.run(_ ->
+                program.callLeader(
+                        TAG,
+                        node -> {
+                            var _ = node.entities().ref(type, neighbour).ask(new SendMany());
+                            var _ = call(node, Probe.MESSAGE);
+                            if (deliveries > MESSAGES * 2 / 3) {
+                                throw cluster.unsafe(
+                                        "a message has waited for "
+                                                + deliveries
+                                                + " of another sender");
+                            }
+                            return true;
+                        }));
+        program.awaitOutboxes();
+    }
+
+    /// Rule G1: the third of these calls begins with too little time, and must not fail for good.
+    private void waitBehindSlowCalls() {
+        program.handlerTime.detachedNanos = 3_000_000_000L;
+        program.run(_ ->
+                program.callLeader(
+                        TAG,
+                        node -> {
+                            EntityRef ref =
+                                    node.entities()
+                                            .ref(type, TAG)
+                                            .withDeadline(Duration.ofSeconds(8));
+                            for (var call :
+                                    Stream.generate(() ->
+                                                    ref.askAsync(new DetachedWrite())
+                                                            .handle((_, failure) -> failure))
+                                            .limit(4)
+                                            .toList()) {
+                                Throwable failure = node.process().join(call);
+                                if (failure != null
+                                        && (failure instanceof EntityException
+                                                || failure.getCause() instanceof EntityException)) {
+                                    throw cluster.unsafe(
+                                            "a call that has waited has failed for good: "
+                                                    + failure);
+                                }
+                            }
+                            return true;
+                        }));
+        program.handlerTime.awaitDetachedCalls();
+    }
+
     private long call(SimEntities.Running node, Probe probe) {
         EntityRef ref = node.entities().ref(type, TAG);
         return switch (probe) {
@@ -200,6 +288,7 @@ public final class LaneBursts {
 
     private boolean burst(SimEntities.Running node, Kind kind) {
         sender = node.process().id;
+
         long wakeMicros = cluster.simulation().trueTimeMicros() + 1_000_000;
         List<CompletableFuture<Long>> calls = new ArrayList<>();
         for (int i = 0; i < BURST; i++) {

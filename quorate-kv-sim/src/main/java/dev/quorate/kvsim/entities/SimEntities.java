@@ -71,7 +71,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Entities on a simulated cluster, with the production clients on each node. Callers are threads
@@ -86,7 +85,6 @@ public final class SimEntities extends SimProgram {
     // of the last start of each node
     private final Map<NodeId, HostedEntities> hosts = new TreeMap<>();
     private final Set<NodeId> latestBuilds = new TreeSet<>();
-    private int detachedCalls;
 
     /// The sizes of the row machines; drawn from the seed, unless they are set before the start.
     public StoreMachine.Sizes sizes;
@@ -94,10 +92,8 @@ public final class SimEntities extends SimProgram {
     /// The size of the parts of a large effect; drawn like [#sizes].
     public int partBytes;
 
-    /// The time that each handler seems to take, which decides when a lane's slice ends.
-    public long stepNanos;
-
-    private long handlerNanos;
+    /// The time that handlers take.
+    public final SimHandlerTime handlerTime;
 
     /// Gives the program of each start, from the one that its node has installed.
     public UnaryOperator<Entities> atStart = program -> program;
@@ -256,7 +252,7 @@ public final class SimEntities extends SimProgram {
         this.before = before;
         this.after = after;
         latest = after.inMemory();
-        stepNanos = cluster.isOneIn(2) ? 20_000 : 700_000;
+        handlerTime = new SimHandlerTime(this, cluster);
         partBytes = (cluster.random().nextBoolean() ? 200 : RowEffect.PART_BYTES);
         sizes =
                 new StoreMachine.Sizes(
@@ -445,16 +441,15 @@ public final class SimEntities extends SimProgram {
         return group != null && node.process().id.equals(group.leader());
     }
 
-    /// Called by a handler of a key, which so takes this long.
-    void occupyLane(String key, long nanos) {
-        handlerNanos += nanos;
-        ready.values().stream()
-                .filter(one -> leads(one, key))
-                .forEach(one ->
-                        cluster.prolong(
-                                one.process().id,
-                                Objects.requireNonNull(groupOf(one, key)).id(),
-                                nanos));
+    /// The group of a key, by each node that seems to lead it.
+    Map<NodeId, GroupId> leadersOf(String key) {
+        Map<NodeId, GroupId> leaders = new TreeMap<>();
+        ready.forEach((id, node) -> {
+            if (leads(node, key)) {
+                leaders.put(id, Objects.requireNonNull(groupOf(node, key)).id());
+            }
+        });
+        return leaders;
     }
 
     /// Like [#call], on one of some nodes.
@@ -556,35 +551,6 @@ public final class SimEntities extends SimProgram {
         return List.copyOf(used);
     }
 
-    /// Called by a handler: if it runs on a lane, it is detached, and ends at some later time.
-    public void detachHandler() {
-        for (NodeId node : nodes()) {
-            for (StoredMachine machine : cluster.machines(node).values()) {
-                EffectEvaluator evaluator = ((Replica) machine).evaluator();
-                if (IntStream.range(0, 3).anyMatch(_ -> evaluator.detachCall())) {
-                    evaluator.resume(cluster.now(node).nanos());
-                    count("detached calls");
-                    return;
-                }
-            }
-        }
-    }
-
-    /// One in ten exceeds the deadline of its caller.
-    private void endDetachedCall(Runnable step) {
-        detachedCalls++;
-        cluster.after(
-                random.nextLong(random.chance(0.1) ? 8_000_000_000L : 50_000_000L),
-                () -> {
-                    detachedCalls--;
-                    step.run();
-                });
-    }
-
-    public void awaitDetachedCalls() {
-        cluster.await("detached handlers", LIMIT, () -> detachedCalls == 0 ? "" : "some run");
-    }
-
     /// Whether all nodes serve.
     public boolean isReady() {
         return ready.size() == cluster.config().nodes() - lostNodes;
@@ -604,7 +570,7 @@ public final class SimEntities extends SimProgram {
     public void prepare(StoreProcess process) {
         Entities installed = upgraded.contains(process.id) ? after : before;
         HostedEntities program = atStart.apply(installed).inMemory();
-        program.simulate(partBytes, this::endDetachedCall, () -> handlerNanos += stepNanos);
+        program.simulate(partBytes, handlerTime::endDetachedCall, handlerTime::nextNanos);
         starting.accept(process, program);
         hosts.put(process.id, program);
         starts += 10; // the operator of upgrades takes the numbers between

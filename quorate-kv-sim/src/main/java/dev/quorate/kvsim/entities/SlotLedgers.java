@@ -112,7 +112,7 @@ public final class SlotLedgers {
             program.cluster.simulation().run(DEADLINE.multipliedBy(3));
             mayCut = false;
             program.settle();
-            program.awaitDetachedCalls();
+            program.handlerTime.awaitDetachedCalls();
             program.run(this::check);
             return program.counts;
         } finally {
@@ -186,7 +186,7 @@ public final class SlotLedgers {
             switch (booking.kind) {
                 case CATCHES_A_REFUSAL, REFUSED -> tx.ask(type, booking.first, new Book(0));
                 case CALLS_THE_CLUSTER -> clusterCall.run();
-                case DETACHED -> program.detachHandler();
+                case DETACHED -> program.handlerTime.detach();
                 case PLAIN, LEAVES_ITS_SLOT, CUT_OFF -> {}
             }
         } catch (Refusal refusal) {

@@ -84,7 +84,7 @@ final class EntityCalls {
         program = new SimEntities(cluster, entities, entities);
         program.sizes = CountedCalls.SIZES;
         program.partBytes = RowEffect.PART_BYTES;
-        program.stepNanos = 20_000;
+        program.handlerTime.stepNanos = 20_000;
         program.tasks = _ -> Tasks.of().on(Job.class, (_, job) -> new Arrive(job.number()));
         ports =
                 new ClientPorts(

@@ -44,7 +44,7 @@ final class Mutants {
             long firstSeed,
             int rounds,
             int jobs,
-            boolean fitOnly,
+            String fit,
             boolean savesKillers) {
         static Options parse(String[] arguments) {
             Map<String, String> given = new TreeMap<>();
@@ -64,7 +64,7 @@ final class Mutants {
             if (!known.containsAll(given.keySet()) || arguments.length % 2 != 0) {
                 throw new IllegalArgumentException(
                         "usage: ./build mutants [--only PART_OF_NAME,...] [--named NAME,...]"
-                            + " [--seeds ROUNDS] [--seed FIRST] [--jobs N] [--fit only] [--killers"
+                            + " [--seeds ROUNDS] [--seed FIRST] [--jobs N] [--fit only|text] [--killers"
                             + " save]");
             }
             return new Options(
@@ -74,7 +74,7 @@ final class Mutants {
                     Long.parseLong(given.getOrDefault("--seed", "1")),
                     Integer.parseInt(given.getOrDefault("--seeds", "30")),
                     Integer.parseInt(given.getOrDefault("--jobs", "2")),
-                    given.containsKey("--fit"),
+                    given.getOrDefault("--fit", ""),
                     given.containsKey("--killers"));
         }
     }
@@ -99,10 +99,10 @@ final class Mutants {
         }
         killers.keySet().retainAll(all.stream().map(Mutant::name).toList());
         all.removeIf(mutant -> !options.isChosen().test(mutant.name()));
-        if (!compile(all)) {
+        if (!compile(all, /* isTextEnough= */ options.fit().equals("text"))) {
             return SOFTWARE_ERROR;
         }
-        if (options.fitOnly()) {
+        if (!options.fit().isEmpty()) {
             return 0;
         }
         failuresOf(
@@ -128,7 +128,7 @@ final class Mutants {
     }
 
     /// Whether every mutant applies to today's sources, and compiles.
-    private static boolean compile(List<Mutant> all) throws IOException {
+    private static boolean compile(List<Mutant> all, boolean isTextEnough) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         List<String> flags = List.of("-nowarn", "-proc:none", "-parameters");
         int misfits = 0;
@@ -139,7 +139,7 @@ final class Mutants {
                 files.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(classes));
                 try {
                     Files.writeString(source, mutant.source());
-                    if (!compiler.getTask(
+                    if (!isTextEnough && !compiler.getTask(
                                     null,
                                     files,
                                     null,

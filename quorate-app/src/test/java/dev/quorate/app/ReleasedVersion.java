@@ -19,6 +19,10 @@ enum ReleasedVersion {
         this.clusterVersion = clusterVersion;
     }
 
+    static ReleasedVersion latest() {
+        return values()[values().length - 1];
+    }
+
     ReleasedProgram program() throws IOException {
         return ReleasedProgram.build(commit);
     }

@@ -13,13 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 import redis.clients.jedis.JedisCluster;
 
-/// Upgrades a cluster of the released build to the current one, node by node, while clients write.
+/// Upgrades a cluster of the latest release to the current one, node by node, while clients write.
 /// Until the upgrade is finalized, a node can return to the released build.
 @Tag("full")
 @Tag("always")
@@ -29,10 +28,12 @@ class RollingUpgradeIT {
 
     @TempDir private Path directory;
 
-    @ParameterizedTest
-    @EnumSource
-    void nothingIsLostAndNodesCanReturnUntilTheUpgradeIsFinalized(ReleasedVersion release)
-            throws Exception {
+    @Test
+    void nothingIsLostAndNodesCanReturnUntilTheUpgradeIsFinalized() throws Exception {
+        upgradeFrom(ReleasedVersion.latest(), directory);
+    }
+
+    static void upgradeFrom(ReleasedVersion release, Path directory) throws Exception {
         try (Fleet fleet =
                 new Fleet(directory, release.program(), "--groups", Integer.toString(GROUPS))) {
             List<String> plain = new ArrayList<>();

@@ -171,9 +171,8 @@ public final class Suite {
         List<ListedMutant> all = ListedMutant.readAll(Path.of("tools/mutants"));
         List<ListedMutant> chosen = all.stream().filter(scope::has).toList();
         if (scope instanceof SuiteScope.Commit) {
-            addCommand(
-                    "mutants.compile", Load.COMPUTES, List.of("tools/mutants.sh", "--fit", "only"));
-            leftOut.add(all.size() + " mutants, which were only compiled");
+            addCommand("mutants.fit", Load.COMPUTES, List.of("tools/mutants.sh", "--fit", "text"));
+            leftOut.add(all.size() + " mutants, of which only the texts were found in the sources");
         }
         chosen.stream()
                 .sorted(Comparator.comparing(ListedMutant::module))

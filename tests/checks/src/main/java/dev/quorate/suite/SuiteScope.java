@@ -28,7 +28,7 @@ sealed interface SuiteScope {
         }
     }
 
-    /// What CI runs after `mvn verify`. It only compiles the mutants.
+    /// What CI runs after `mvn verify`. Of the mutants it only checks that their texts fit.
     record Commit() implements SuiteScope {
         @Override
         public boolean hasQuickTests(TaggedClass type) {

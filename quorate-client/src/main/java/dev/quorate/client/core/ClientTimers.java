@@ -1,5 +1,6 @@
 package dev.quorate.client.core;
 
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
@@ -62,7 +63,7 @@ final class ClientTimers {
         return add(deadlines, delayNanos, action);
     }
 
-    private Timer add(TreeMap<Timer, Runnable> timers, long delayNanos, Runnable action) {
+    private Timer add(NavigableMap<Timer, Runnable> timers, long delayNanos, Runnable action) {
         Timer timer = new Timer(nanos() + Math.max(0, delayNanos), ++lastNumber);
         timers.put(timer, action);
         return timer;
@@ -88,7 +89,7 @@ final class ClientTimers {
         return Math.min(maxNanos, Math.min(untilNanos(pending), untilNanos(deadlines)));
     }
 
-    private long untilNanos(TreeMap<Timer, Runnable> timers) {
+    private long untilNanos(NavigableMap<Timer, Runnable> timers) {
         return timers.isEmpty() ? Long.MAX_VALUE : Math.max(0, timers.firstKey().nanos() - nanos());
     }
 

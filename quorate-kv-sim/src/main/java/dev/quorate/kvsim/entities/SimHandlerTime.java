@@ -5,6 +5,7 @@ import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /// Gives handlers a duration, although the simulator runs each at once.
@@ -42,7 +43,8 @@ public final class SimHandlerTime {
     public void detach() {
         for (NodeId node : program.nodes()) {
             for (StoredMachine machine : cluster.machines(node).values()) {
-                EffectEvaluator evaluator = ((EffectEvaluator.Source) machine).evaluator();
+                EffectEvaluator evaluator =
+                        Objects.requireNonNull(((EffectEvaluator.Source) machine).evaluator());
                 if (IntStream.range(0, 3).anyMatch(_ -> evaluator.detachCall())) {
                     evaluator.resume(cluster.now(node).nanos());
                     program.count("detached calls");

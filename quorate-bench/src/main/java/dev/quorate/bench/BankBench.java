@@ -3,6 +3,7 @@ package dev.quorate.bench;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.bench.bank.BankLoad;
 import dev.quorate.bench.bank.BankSystem;
+import dev.quorate.bench.bank.BankSystem.Turn;
 import dev.quorate.storage.files.DurableFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,6 +15,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -57,10 +59,21 @@ public final class BankBench implements Callable<Integer> {
             description = "The script quorate of an earlier build, to measure as well.")
     private @Nullable Path baseline;
 
-    /// A system, and its rates so far.
-    private record Side(String name, BankSystem bank, Map<BankLoad, List<Double>> rates) {
+    @Option(
+            names = "--spread",
+            description = "Also measures a cluster whose vShards are spread over 16 groups.")
+    private boolean measuresSpread;
+
+    /// A system, and its results so far.
+    ///
+    /// @param first the turns before any warm-up
+    private record Side(
+            String name,
+            BankSystem bank,
+            Map<BankLoad, Turn> first,
+            Map<BankLoad, List<Turn>> turns) {
         Side(String name, BankSystem bank) {
-            this(name, bank, new EnumMap<>(BankLoad.class));
+            this(name, bank, new EnumMap<>(BankLoad.class), new EnumMap<>(BankLoad.class));
         }
 
         boolean runs(BankLoad load) {
@@ -68,7 +81,11 @@ public final class BankBench implements Callable<Integer> {
         }
 
         double median(BankLoad load) {
-            return Comparison.median(rates.getOrDefault(load, List.of()), rate -> rate);
+            return Comparison.median(turns.getOrDefault(load, List.of()), Turn::callsPerSecond);
+        }
+
+        double p99Millis(BankLoad load) {
+            return Comparison.median(turns.getOrDefault(load, List.of()), Turn::p99Millis);
         }
     }
 
@@ -94,7 +111,20 @@ public final class BankBench implements Callable<Integer> {
                 sides.add(
                         new Side(
                                 build.system(),
-                                QuorateBank.start(build, directory.resolve(build.system()))));
+                                QuorateBank.start(
+                                        build,
+                                        directory.resolve(build.system()),
+                                        /* isSpread= */ false)));
+                warmUp(sides.getLast(), warmUpSeconds);
+            }
+            if (measuresSpread) {
+                sides.add(
+                        new Side(
+                                "spread",
+                                QuorateBank.start(
+                                        builds.getFirst(),
+                                        directory.resolve("spread"),
+                                        /* isSpread= */ true)));
                 warmUp(sides.getLast(), warmUpSeconds);
             }
             sides.add(new Side("PostgreSQL " + postgres.version(), postgres));
@@ -124,7 +154,9 @@ public final class BankBench implements Callable<Integer> {
                         .filter(side::runs)
                         .toList();
         for (BankLoad load : turns) {
-            var _ = side.bank().measure(load, durationOf(seconds / turns.size()));
+            side.first()
+                    .putIfAbsent(
+                            load, side.bank().measure(load, durationOf(seconds / turns.size())));
         }
     }
 
@@ -134,7 +166,7 @@ public final class BankBench implements Callable<Integer> {
                 // the later one suffers from the flushes of the earlier one
                 for (Side side : round % 2 == 0 ? sides : sides.reversed()) {
                     if (side.runs(load)) {
-                        side.rates()
+                        side.turns()
                                 .computeIfAbsent(load, _ -> new ArrayList<>())
                                 .add(side.bank().measure(load, durationOf(seconds)));
                     }
@@ -147,19 +179,27 @@ public final class BankBench implements Callable<Integer> {
         Side own = sides.getFirst();
         List<Side> others = sides.subList(1, sides.size());
         out.printf(
-                "Calls per second, median of %d rounds:%n%-24s %7s %9s",
-                rounds, "load", "threads", own.name());
-        others.forEach(other -> out.printf(" %17s %6s", other.name(), "ratio"));
+                "Calls per second and p99 in ms, as medians of %d rounds; \"cold\" is the first"
+                        + " pass of the warm-up:%n%-24s %7s %9s %6s %9s",
+                rounds, "load", "threads", own.name(), "p99", "cold");
+        others.forEach(other -> out.printf(" %17s %6s %6s", other.name(), "p99", "ratio"));
         for (BankLoad load : BankLoad.values()) {
             out.printf(
-                    Locale.ROOT, "%n%-24s %7d %,9.0f", load.label, load.threads, own.median(load));
+                    Locale.ROOT,
+                    "%n%-24s %7d %,9.0f %6.1f %,9.0f",
+                    load.label,
+                    load.threads,
+                    own.median(load),
+                    own.p99Millis(load),
+                    Objects.requireNonNull(own.first().get(load)).callsPerSecond());
             others.stream()
                     .filter(other -> other.runs(load))
                     .forEach(other ->
                             out.printf(
                                     Locale.ROOT,
-                                    " %,17.0f %6.2f",
+                                    " %,17.0f %6.1f %6.2f",
                                     other.median(load),
+                                    other.p99Millis(load),
                                     own.median(load) / other.median(load)));
         }
         out.printf(

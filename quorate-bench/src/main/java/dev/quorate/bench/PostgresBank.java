@@ -4,6 +4,7 @@ import static dev.quorate.bench.bank.BankLoad.ACCOUNTS;
 
 import dev.quorate.bench.bank.BankLoad;
 import dev.quorate.bench.bank.BankSystem;
+import dev.quorate.bench.bank.BankSystem.Turn;
 import dev.quorate.bench.bank.CallTally;
 import java.io.IOException;
 import java.sql.Connection;
@@ -81,7 +82,7 @@ final class PostgresBank implements BankSystem {
     }
 
     @Override
-    public double measure(BankLoad load, Duration turn) {
+    public Turn measure(BankLoad load, Duration turn) {
         return tally.measure(load, turn, (call, thread) -> call(call, connections.get(thread)));
     }
 

@@ -6,6 +6,7 @@ import dev.quorate.bench.bank.BankClient;
 import dev.quorate.bench.bank.BankLoad;
 import dev.quorate.bench.bank.BankNode;
 import dev.quorate.bench.bank.BankSystem;
+import dev.quorate.bench.bank.BankSystem.Turn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,8 @@ final class QuorateBank implements BankSystem {
         this.log = log;
     }
 
-    static QuorateBank start(QuorateBuild build, Path directory) throws IOException {
+    static QuorateBank start(QuorateBuild build, Path directory, boolean isSpread)
+            throws IOException {
         Files.createDirectories(directory);
         Path secret =
                 Files.createFile(
@@ -41,6 +43,7 @@ final class QuorateBank implements BankSystem {
         List<String> links = Stream.generate(() -> "127.0.0.1:" + ports.any()).limit(3).toList();
         List<String> listeners =
                 Stream.generate(() -> "127.0.0.1:" + ports.any()).limit(3).toList();
+        List<String> groups = isSpread ? List.of("16") : List.of();
         QuorateBank bank = new QuorateBank(build, directory.resolve("log"));
         try {
             for (int i = 0; i < links.size(); i++) {
@@ -50,7 +53,9 @@ final class QuorateBank implements BankSystem {
                                 secret.toString(),
                                 links.get(i),
                                 listeners.get(i));
-                bank.run(BankNode.class, Stream.concat(own.stream(), links.stream()).toList());
+                bank.run(
+                        BankNode.class,
+                        Stream.of(own, links, groups).flatMap(List::stream).toList());
             }
             for (Process node : bank.processes) {
                 var _ = bank.awaitLine(node, BankNode.SERVING);
@@ -98,8 +103,8 @@ final class QuorateBank implements BankSystem {
     }
 
     @Override
-    public double measure(BankLoad load, Duration turn) throws IOException {
-        return Double.parseDouble(ask(load + " " + turn.toMillis()));
+    public Turn measure(BankLoad load, Duration turn) throws IOException {
+        return Turn.parse(ask(load + " " + turn.toMillis()));
     }
 
     @Override

@@ -57,7 +57,8 @@ class BankTest {
     @Tag("full")
     void bothSystemsRunTheirLoadsAndKeepTheBalances(@TempDir Path directory) throws IOException {
         try (BankSystem postgres = PostgresBank.start();
-                BankSystem quorate = QuorateBank.start(QuorateBuild.CURRENT, directory)) {
+                BankSystem quorate =
+                        QuorateBank.start(QuorateBuild.CURRENT, directory, /* isSpread= */ false)) {
             for (BankLoad load : BankLoad.values()) {
                 var _ = quorate.measure(load, TURN);
                 if (load.isSql()) {

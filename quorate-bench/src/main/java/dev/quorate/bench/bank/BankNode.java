@@ -11,6 +11,7 @@ import dev.quorate.node.Quorate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /// The application, and one of its three processes. Quorate has its default settings.
 public final class BankNode {
@@ -71,7 +72,7 @@ public final class BankNode {
     /// Runs until its input ends.
     ///
     /// @param args its directory, the file of the secret, its addresses for links and for clients,
-    ///   and the link addresses of all three nodes
+    ///   the link addresses of all three nodes, and for the spread layout its number of groups
     public static void main(String[] args) throws IOException {
         try (Quorate node =
                         Quorate.builder(Path.of(args[0]))
@@ -80,6 +81,10 @@ public final class BankNode {
                                 .setting("links.listen", args[2])
                                 .setting("redis.listen", args[3])
                                 .founders(args[4], args[5], args[6])
+                                .settings(
+                                        args.length > 7
+                                                ? Map.of("cluster.groups", args[7])
+                                                : Map.of())
                                 .machines(Entities.of(ACCOUNT))
                                 .procedures(PROCEDURES)
                                 .start();

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /// Runs closed loops, and counts their calls, from which the balances follow.
@@ -41,10 +43,9 @@ public final class CallTally {
         lowerDeposits.add(account < BankLoad.ACCOUNTS / 2 ? 1 : 0);
     }
 
-    /// Runs a load, and returns its calls per second. The first failure ends it, because the
-    /// balances would not be known any more.
-    public double measure(BankLoad load, Duration turn, Caller caller) {
-        LongAdder done = new LongAdder();
+    /// Runs a load. The first failure ends it, because the balances would not be known any more.
+    public BankSystem.Turn measure(BankLoad load, Duration turn, Caller caller) {
+        Histogram micros = new ConcurrentHistogram(3);
         AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
         List<Thread> threads = new ArrayList<>();
         long begunNanos = System.nanoTime();
@@ -56,8 +57,10 @@ public final class CallTally {
                                 try {
                                     while (System.nanoTime() - begunNanos < turn.toNanos()
                                             && failure.get() == null) {
+                                        long startNanos = System.nanoTime();
                                         caller.call(load.call, thread);
-                                        done.increment();
+                                        micros.recordValue(
+                                                (System.nanoTime() - startNanos) / 1_000);
                                     }
                                 } catch (Exception thrown) {
                                     failure.compareAndSet(null, thrown);
@@ -75,8 +78,10 @@ public final class CallTally {
         if (failure.get() != null) {
             throw new IllegalStateException("a call has failed: " + load.label, failure.get());
         }
-        calls.merge(load.call, done.sum(), Long::sum);
-        return done.sum() * 1e9 / (double) (System.nanoTime() - begunNanos);
+        calls.merge(load.call, micros.getTotalCount(), Long::sum);
+        return new BankSystem.Turn(
+                micros.getTotalCount() * 1e9 / (double) (System.nanoTime() - begunNanos),
+                micros.getValueAtPercentile(99) / 1e3);
     }
 
     /// See [BankSystem#check].

@@ -46,13 +46,14 @@ record Readiness(boolean ready, @Nullable String cause) {
         if (view.groupOfVShard().isEmpty()) {
             return new Readiness(false, "this node has not loaded its cluster's routing yet");
         }
+        List<ClusterView.Group> used = view.groupsInUse();
         List<GroupId> leaderless =
-                view.groups().stream()
+                used.stream()
                         .filter(group -> group.leader() == null)
                         .map(ClusterView.Group::id)
                         .toList();
         boolean reachesOne =
-                view.groups().stream()
+                used.stream()
                         .anyMatch(group ->
                                 group.leader() != null && !group.id().equals(GroupId.METADATA));
         return new Readiness(reachesOne, leaderless.isEmpty() ? trouble : describe(leaderless));

@@ -6,6 +6,7 @@ import dev.quorate.admin.http.NodeReport;
 import dev.quorate.admin.metrics.DiskUsage;
 import dev.quorate.admin.metrics.NodeFigures;
 import dev.quorate.check.Mismatch;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Lifecycle;
@@ -16,6 +17,7 @@ import dev.quorate.node.health.BackupProblems;
 import dev.quorate.node.health.HealthReport;
 import dev.quorate.node.health.ProblemList;
 import dev.quorate.node.identity.ClusterSecurity;
+import dev.quorate.placement.Layout;
 import dev.quorate.transport.LinkStats;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -36,6 +38,7 @@ final class Reports {
         ClusterView view = quorate.view();
         NodeStatus status = quorate.status();
         Readiness readiness = readiness(quorate, view, status, listener);
+        MetadataView metadata = quorate.metadata().view();
         Map<GroupId, NodeStatus.Group> hosted = new HashMap<>();
         status.groups().forEach(group -> hosted.put(group.id(), group));
         return new NodeReport(
@@ -50,7 +53,13 @@ final class Reports {
                 listener.address(),
                 admin,
                 view.nodes().stream().map(Reports::node).toList(),
-                view.groups().stream().map(group -> group(group, hosted.get(group.id()))).toList(),
+                view.groups().stream()
+                        .map(group ->
+                                group(
+                                        group,
+                                        hosted.get(group.id()),
+                                        Layout.isSpare(metadata, group.id())))
+                        .toList(),
                 counters(status.counts(), listener),
                 status.refusals().stream().map(NodeStatus.Noted::sentence).toList(),
                 links(quorate));
@@ -146,7 +155,7 @@ final class Reports {
     }
 
     private static NodeReport.Group group(
-            ClusterView.Group group, NodeStatus.@Nullable Group hosted) {
+            ClusterView.Group group, NodeStatus.@Nullable Group hosted, boolean isSpare) {
         NodeId leader = group.leader();
         return new NodeReport.Group(
                 group.id().value(),
@@ -157,7 +166,8 @@ final class Reports {
                 hosted == null ? List.of() : ids(hosted.learners()),
                 hosted != null && !hosted.outgoing().isEmpty(),
                 hosted == null ? 0 : hosted.firstIndex(),
-                hosted == null ? 0 : hosted.lastIndex());
+                hosted == null ? 0 : hosted.lastIndex(),
+                isSpare);
     }
 
     private static List<Long> ids(List<NodeId> nodes) {

@@ -9,8 +9,8 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +42,22 @@ class ReadinessTest {
     void nodeThatReachesNoGroupIsNotReady() {
         assertThat(Readiness.of(view(SELF, null, null), READY, ClientListener.State.OPEN))
                 .isEqualTo(new Readiness(false, "2 groups have no known leader: 1, 2"));
+    }
+
+    @Test
+    void emptyGroupsDoNotCount() {
+        assertThat(
+                        Readiness.of(
+                                viewWithOwners(1, SELF, null, SELF),
+                                READY,
+                                ClientListener.State.OPEN))
+                .isEqualTo(new Readiness(false, "1 group has no known leader: 1"));
+        assertThat(
+                        Readiness.of(
+                                viewWithOwners(1, SELF, SELF, null),
+                                READY,
+                                ClientListener.State.OPEN))
+                .isEqualTo(new Readiness(true, null));
     }
 
     @Test
@@ -77,6 +93,11 @@ class ReadinessTest {
 
     /// @param leaders of the groups 0, 1, …; null for a group without a leader
     private static ClusterView view(@Nullable NodeId... leaders) {
+        return viewWithOwners(leaders.length - 1, leaders);
+    }
+
+    /// @param owners how many of the groups own vShards
+    private static ClusterView viewWithOwners(int owners, @Nullable NodeId... leaders) {
         List<ClusterView.Group> groups = new ArrayList<>();
         for (int i = 0; i < leaders.length; i++) {
             groups.add(new ClusterView.Group(new GroupId(i), List.of(SELF), leaders[i], 1));
@@ -87,6 +108,8 @@ class ReadinessTest {
                 1,
                 List.of(),
                 groups,
-                Collections.nCopies(VShardId.COUNT, new GroupId(1)));
+                IntStream.range(0, VShardId.COUNT)
+                        .mapToObj(v -> new GroupId(1 + v % owners))
+                        .toList());
     }
 }

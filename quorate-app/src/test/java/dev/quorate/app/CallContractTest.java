@@ -159,7 +159,11 @@ class CallContractTest {
     private record Served(Quorate node, KvServer listener, QuorateClient client)
             implements AutoCloseable {
         static Served start(String name, StateMachineFactory machines) throws IOException {
-            Quorate node = Quorate.startSingle(directory.resolve(name), machines);
+            Quorate node =
+                    Quorate.builder(directory.resolve(name))
+                            .setting("cluster.groups", "4")
+                            .machines(machines)
+                            .start();
             node.register(PROCEDURES);
             KvServer listener = KvServer.start(node, ListenerOptions.at("127.0.0.1", 0));
             return new Served(node, listener, connect(listener));

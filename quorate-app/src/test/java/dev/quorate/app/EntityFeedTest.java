@@ -86,7 +86,11 @@ class EntityFeedTest {
     void aReaderGetsThePresentEntitiesOfItsTypeAndThenTheirChanges(@TempDir Path directory)
             throws IOException {
         Path home = directory.resolve("node");
-        try (Quorate node = Quorate.startSingle(home, Entities.of(CART, OTHER));
+        try (Quorate node =
+                        Quorate.builder(home)
+                                .setting("cluster.groups", "4")
+                                .machines(Entities.of(CART, OTHER))
+                                .start();
                 NodeAdmin admin =
                         NodeAdmin.start(
                                 node,

@@ -40,7 +40,11 @@ class GroupTransactionTest {
 
     @BeforeAll
     static void start() throws IOException {
-        node = Quorate.startSingle(directory, Entities.of(PURSE));
+        node =
+                Quorate.builder(directory)
+                        .setting("cluster.groups", "4")
+                        .machines(Entities.of(PURSE))
+                        .start();
         transactions = node.transactionClient().withDeadline(LIMIT);
     }
 

@@ -84,7 +84,7 @@ final class Admission {
 
     /// Why there is no room for a write or its result; null if there is. A `Lock` reserves the room
     /// for the rest of its transaction (rule R34).
-    @Nullable String shortage(Request write, int rememberedMax, long nowMicros) {
+    @Nullable String shortage(Request write, long rememberedMax, long nowMicros) {
         TransactionEntry step = write.transaction();
         if (write.leadsToRelease() && !(step instanceof TransactionEntry.Stage)) {
             return null;

@@ -9,6 +9,7 @@ import dev.quorate.metadata.Upgrade;
 import dev.quorate.metadata.rules.ClientRules;
 import dev.quorate.metadata.rules.RegistryRules;
 import dev.quorate.placement.GroupMerges;
+import dev.quorate.placement.Layout;
 import dev.quorate.placement.NodeSteps;
 import dev.quorate.placement.Placement;
 import dev.quorate.placement.PlacementStep;
@@ -130,6 +131,9 @@ final class ClusterController {
         }
         entries.addAll(GroupMerges.next(view));
         entries.addAll(RegistryRules.expired(view, turn.now().wallMicros() - LATE_MICROS));
+        if (entries.isEmpty()) {
+            entries.addAll(Layout.automatic(view, turn.loads().current()));
+        }
         if (entries.isEmpty() && balancedLoads != turn.loads().number()) {
             balancedLoads = turn.loads().number();
             entries.addAll(

@@ -100,7 +100,7 @@ final class GroupLocks implements LockGate.Listener<Request> {
     void propose(Request request) {
         TransactionEntry entry = request.transaction();
         Lock lock = entry instanceof Lock asked ? asked : null;
-        long keptMax = node.limits().keptBytesMax();
+        long keptMax = keptBytesMax();
         if ((lock != null && lock.attempt().writes() && table.keptBytes() > keptMax)
                 || (entry instanceof Stage
                         && table.keptBytes() > keptMax + node.limits().writeBytesMax())) {
@@ -126,6 +126,10 @@ final class GroupLocks implements LockGate.Listener<Request> {
             gate.enter(request, need, node.nanos());
         }
         node.changed(this);
+    }
+
+    private long keptBytesMax() {
+        return node.limits().keptBytesMax() * group.share();
     }
 
     void forget(Request request) {
@@ -199,9 +203,7 @@ final class GroupLocks implements LockGate.Listener<Request> {
         if (now != null && node.hasRouting()) {
             now.monitor().tick();
             now.delivery()
-                    .tick(
-                            now.gate().holdsBackMove()
-                                    || table.keptBytes() > node.limits().keptBytesMax() / 2);
+                    .tick(now.gate().holdsBackMove() || table.keptBytes() > keptBytesMax() / 2);
         }
     }
 

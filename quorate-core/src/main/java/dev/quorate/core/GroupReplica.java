@@ -50,6 +50,7 @@ final class GroupReplica {
     private @Nullable GroupLocks locks;
     private @Nullable GroupEvaluations evaluations;
     private @Nullable Request proposing;
+    private int share = 1;
     private long tickAtMicros = Long.MAX_VALUE;
     private boolean tickProposed;
     private Tick lastTick = Tick.TIME;
@@ -116,6 +117,19 @@ final class GroupReplica {
 
     GroupReads reads() {
         return reads;
+    }
+
+    /// See [dev.quorate.metadata.RoutingTable#shareOf].
+    int share() {
+        return share;
+    }
+
+    void share(int groups) {
+        if (groups != share) {
+            share = groups;
+            step(new RaftInput.Share(groups));
+            turn.emit(new NodeEffect.Share(id(), groups));
+        }
     }
 
     /// Null until the state machine is open, and if it supports no transactions.

@@ -35,8 +35,8 @@ final class LogMemory {
         if (held(all) <= bytesMax) {
             return;
         }
-        long share = bytesMax / all.size();
         for (GroupReplica group : all) {
+            long share = bytesMax / all.size() * Math.min(group.share(), all.size());
             if (group.raft().logMemoryBytes() > share) {
                 registry.step(group, new RaftInput.EvictEntries(share));
             }

@@ -98,6 +98,10 @@ public sealed interface NodeEffect {
     /// the lane, which so gets its turn (rule G1).
     record Resume(GroupId group) implements ForStateMachine {}
 
+    /// The group does the work of so many, and its machine gets that multiple of its budgets (rule
+    /// G11). It holds until the next one, also if the machine is opened again.
+    record Share(GroupId group, int groups) implements ForStateMachine {}
+
     /// Queries the state machine. Completed by [NodeInput.Answered] or [NodeInput.QueryFailed];
     /// after the deadline it needs no completion.
     ///

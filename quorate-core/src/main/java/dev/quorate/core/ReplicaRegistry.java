@@ -318,6 +318,7 @@ final class ReplicaRegistry implements GroupHost {
                 end(hosted);
             } else if (hosted != null && !info.members().isEmpty()) {
                 hosted.step(new RaftInput.Prefer(info.members().getFirst().replica()));
+                hosted.share(view.routing().shareOf(info.id()));
                 if (hosted.awaitsMarker()) {
                     touched(hosted); // the cluster version may have risen
                 }

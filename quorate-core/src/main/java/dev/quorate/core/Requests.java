@@ -227,7 +227,10 @@ final class Requests {
         } else {
             String shortage =
                     turn.admission()
-                            .shortage(request, limits.rememberedMax(), turn.now().wallMicros());
+                            .shortage(
+                                    request,
+                                    (long) limits.rememberedMax() * group.share(),
+                                    turn.now().wallMicros());
             if (shortage != null) {
                 refuse(request, Code.OVERLOADED, Retry.LATER, null, shortage);
             } else if (request.need() == null && request.transaction() == null) {

@@ -27,6 +27,10 @@ public interface EffectEvaluator {
     /// The mode after the last applied entry.
     Mode mode();
 
+    /// The group does the work of so many: its budgets are that multiple from now on (rule G11).
+    /// None of them affects the result of an entry.
+    void share(int groups);
+
     /// Queues work for [#run].
     void submit(EvaluationBatch batch);
 

@@ -47,6 +47,11 @@ import org.jspecify.annotations.Nullable;
 final class QueryRunner {
 
     private static final long REPEAT_NANOS = 1_000_000;
+
+    /// The lane does its other work between so many repetitions, since one group may have all
+    /// watches of a cluster.
+    private static final int REPEATS_PER_STEP_MAX = 256;
+
     private static final String NO_TRANSACTIONS =
             "its state machine is no TransactionalStateMachine";
 
@@ -55,7 +60,7 @@ final class QueryRunner {
     private final Map<GroupId, List<Query>> waiting = new TreeMap<>();
     private final TreeSet<GroupId> changed = new TreeSet<>();
     private final MachineWorkers node;
-    // the rest of a repetition, which another thread continues after a handler was detached
+    // the rest of a repetition, which the next step continues
     private final ArrayDeque<Query> repeating = new ArrayDeque<>();
     private long repeatAtNanos;
     // reads that wait for a slice, and their machine; a worker with an evaluator serves one group
@@ -146,7 +151,7 @@ final class QueryRunner {
 
     /// The group's state has changed: its waiting queries may have an answer.
     void changed(GroupId group) {
-        if (waiting.containsKey(group)) {
+        if (waiting.containsKey(group) || !repeating.isEmpty()) {
             changed.add(group);
         }
     }
@@ -156,41 +161,35 @@ final class QueryRunner {
     /// @param machines the open machine of a group; null if there is none
     /// @return nanoseconds until the next call is due; [Long#MAX_VALUE] for never
     long repeat(Moment now, Function<GroupId, @Nullable OpenMachine> machines) {
-        while (!repeating.isEmpty()) {
+        runDeferred(now);
+        if (repeating.isEmpty() && !changed.isEmpty()) {
+            // before the first repetition the difference is arbitrary, since the clock may be
+            // negative
+            long leftNanos = repeatAtNanos - now.nanos();
+            if (leftNanos > 0 && leftNanos <= REPEAT_NANOS) {
+                return leftNanos;
+            }
+            repeatAtNanos = now.nanos() + REPEAT_NANOS;
+            for (GroupId group : List.copyOf(changed)) {
+                if (machines.apply(group) != null) {
+                    changed.remove(group);
+                    repeating.addAll(remove(group));
+                }
+            }
+        }
+        for (int left = REPEATS_PER_STEP_MAX; left > 0 && !repeating.isEmpty(); left--) {
             Query query = repeating.remove();
             OpenMachine open = machines.apply(query.group());
             if (open == null) {
                 refuse(query, Code.OVERLOADED, "its state machine was closed on this node");
             } else {
-                keep(query);
-                changed.add(query.group());
+                runInTurn(new Read(query, /* isRepeated= */ true), open, now.wallMicros());
             }
         }
-        runDeferred(now);
-        if (changed.isEmpty()) {
-            return Long.MAX_VALUE;
-        }
-        // before the first repetition the difference is arbitrary, since the clock may be negative
-        long leftNanos = repeatAtNanos - now.nanos();
-        if (leftNanos > 0 && leftNanos <= REPEAT_NANOS) {
-            return leftNanos;
-        }
-        repeatAtNanos = now.nanos() + REPEAT_NANOS;
-        for (GroupId group : List.copyOf(changed)) {
-            OpenMachine open = machines.apply(group);
-            if (open != null) {
-                changed.remove(group);
-                repeat(group, open, now.wallMicros());
-            }
+        if (!repeating.isEmpty()) {
+            return 0;
         }
         return changed.isEmpty() ? Long.MAX_VALUE : REPEAT_NANOS;
-    }
-
-    private void repeat(GroupId group, OpenMachine open, long wallMicros) {
-        repeating.addAll(remove(group));
-        while (!repeating.isEmpty()) {
-            runInTurn(new Read(repeating.remove(), /* isRepeated= */ true), open, wallMicros);
-        }
     }
 
     private void keep(Query query) {

@@ -90,6 +90,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private volatile @Nullable EffectEvaluator evaluator;
     // whether the core owes that evaluator a Resume
     private boolean hasYielded;
+    private int share = 1;
     private volatile String trouble = "";
     private volatile boolean hasUnshardedMachine;
 
@@ -191,6 +192,11 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         }
     }
 
+    private void share(int groups) {
+        share = groups;
+        Optional.ofNullable(evaluator).ifPresent(own -> own.share(groups));
+    }
+
     private void beginSlice() {
         hasYielded = false;
         Optional.ofNullable(evaluator).ifPresent(EffectEvaluator::beginSlice);
@@ -246,6 +252,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                 abandon(effect.group(), waiting); // dropping the state may free space
             } else if (!(effect instanceof Query
                     || effect instanceof NodeEffect.Inspect
+                    || effect instanceof NodeEffect.Share
                     || effect instanceof NodeEffect.Resume)) {
                 waiting.add(effect);
                 return;
@@ -270,6 +277,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                 }
             }
             case NodeEffect.Resume _ -> beginSlice();
+            case NodeEffect.Share(GroupId _, int groups) -> share(groups);
             case CopyShard copy -> copy(copy);
             case NodeEffect.Inspect request ->
                     inspections.inspect(request, machines.get(request.group()));
@@ -444,6 +452,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         onOpen.accept(group, created);
         evaluator = created instanceof EffectEvaluator.Source source ? source.evaluator() : null;
         hasYielded = false;
+        share(share);
         if (!(created instanceof ShardedStateMachine)) {
             hasUnshardedMachine = true;
         }

@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterId;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,6 +17,16 @@ public final class ClusterSettings {
 
     /// The cluster version at the founding; absent if that was before version 5. Free text.
     public static final String FIRST_VERSION = "cluster.first-version";
+
+    /// `compact` if the cluster was founded with all vShards in group 1; otherwise absent.
+    public static final String FIRST_LAYOUT = "cluster.first-layout";
+
+    /// Whether the cluster keeps its vShards in one group: [#COMPACT], or anything else for not.
+    /// Free text.
+    public static final String LAYOUT = "cluster.layout";
+
+    /// A value of [#LAYOUT] and [#FIRST_LAYOUT].
+    public static final String COMPACT = "compact";
 
     /// Number of replicas of each data group.
     public static final String REPLICATION_FACTOR = "cluster.replication-factor";
@@ -85,7 +96,11 @@ public final class ClusterSettings {
                     MetadataOutcome.Code.ALREADY_FOUNDED,
                     "this cluster is already founded, with id " + settings.get(key));
         }
-        if (key.equals(GROUPS) && present) {
+        boolean isFixed =
+                key.equals(GROUPS)
+                        || (key.equals(FIRST_LAYOUT)
+                                && isFoundedSince(settings, ClusterFeature.COMPACT_LAYOUT));
+        if (isFixed && present) {
             return invalid(key + " is written once, when the cluster is founded");
         }
         if (!present && settings.size() >= COUNT_MAX) {
@@ -117,6 +132,12 @@ public final class ClusterSettings {
         TreeMap<String, String> next = new TreeMap<>(settings);
         next.put(key, value);
         return next;
+    }
+
+    private static boolean isFoundedSince(
+            SortedMap<String, String> settings, ClusterFeature feature) {
+        String version = settings.getOrDefault(FIRST_VERSION, "");
+        return isNumber(version, Integer.MAX_VALUE) && feature.isIn(Integer.parseInt(version));
     }
 
     private static boolean isClusterId(String value) {

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Creates the founding entry of a cluster: its nodes, and the placement of its groups (rule R22).
 ///
@@ -23,6 +25,7 @@ public final class Founding {
     public static final int GROUPS_MAX = RoutingTable.GROUPS_MAX - 1;
 
     private static final int GROUPS_MAX_BEFORE = 1024;
+    private static final GroupId FIRST_GROUP = new GroupId(1);
 
     /// Maximum number of voters of group 0; all other nodes are learners of it.
     public static final int METADATA_MEMBERS_MAX = 5;
@@ -90,6 +93,32 @@ public final class Founding {
         }
         List<MetadataEntry> entries = new ArrayList<>(batch.entries());
         entries.add(setting(ClusterSettings.FIRST_VERSION, Integer.toString(version)));
+        return new MetadataEntry.Batch(entries);
+    }
+
+    /// A founding batch whose first data group has all vShards (rule G8). It stays as it is if the
+    /// founders lack that version, or are more than the replicas: some of them would store nothing.
+    public static MetadataEntry.Batch compact(MetadataEntry.Batch batch, List<NodeInfo> nodes) {
+        List<Member> first =
+                batch.entries().stream()
+                        .flatMap(entry ->
+                                entry instanceof MetadataEntry.SetPlacement placement
+                                                && placement.group().equals(FIRST_GROUP)
+                                        ? placement.members().stream()
+                                        : Stream.empty())
+                        .toList();
+        if (!ClusterFeature.COMPACT_LAYOUT.isIn(newestVersion(nodes))
+                || first.size() < nodes.size()) {
+            return batch;
+        }
+        List<MetadataEntry> entries = new ArrayList<>(batch.entries());
+        entries.replaceAll(entry ->
+                entry instanceof RoutingChange.ReassignVShard owner
+                        ? new RoutingChange.ReassignVShard(
+                                owner.vshard(), FIRST_GROUP, first.getFirst().node(), 0)
+                        : entry);
+        entries.add(setting(ClusterSettings.FIRST_LAYOUT, ClusterSettings.COMPACT));
+        entries.add(setting(ClusterSettings.LAYOUT, ClusterSettings.COMPACT));
         return new MetadataEntry.Batch(entries);
     }
 
@@ -241,7 +270,17 @@ public final class Founding {
         return new MetadataEntry.SetClusterSetting(key, value);
     }
 
-    /// The first owner of a vShard in a cluster that is founded with this many data groups.
+    /// The first owner of a vShard in a cluster with these settings.
+    public static GroupId firstOwner(VShardId vshard, Map<String, String> settings) {
+        return ClusterSettings.COMPACT.equals(settings.get(ClusterSettings.FIRST_LAYOUT))
+                ? FIRST_GROUP
+                : groupOf(
+                        vshard,
+                        Integer.parseInt(settings.getOrDefault(ClusterSettings.GROUPS, "1")));
+    }
+
+    /// The first owner of a vShard in a cluster that is founded with this many data groups, and not
+    /// compact.
     public static GroupId groupOf(VShardId vshard, int groups) {
         return new GroupId(1L + vshard.value() % groups);
     }

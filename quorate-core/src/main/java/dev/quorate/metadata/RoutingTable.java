@@ -24,6 +24,9 @@ public final class RoutingTable {
     /// Cluster version from which on removed groups do not count for [#GROUPS_MAX].
     static final int VERSION = Decision.VERSION;
 
+    /// The highest [#shareOf]: the default number of groups.
+    public static final int SHARE_MAX = 16;
+
     private static final int NONE = -1;
 
     /// Number of vShards whose owners are copied together when one of them changes. Copying the
@@ -39,6 +42,9 @@ public final class RoutingTable {
     private final long firstEpoch;
 
     private final long lastEpoch;
+
+    /// The number of vShards of each group, by id; counted at the first use.
+    private volatile int @Nullable [] sizes;
 
     private RoutingTable(
             List<GroupInfo> issued,
@@ -126,6 +132,28 @@ public final class RoutingTable {
             }
         }
         return List.copyOf(owned);
+    }
+
+    /// The number of vShards that the group owns.
+    public int sizeOf(GroupId group) {
+        int[] known = sizes;
+        if (known == null) {
+            known = new int[issued.size()];
+            for (int v = 0; v < VShardId.COUNT; v++) {
+                if (owner(v) != NONE) {
+                    known[owner(v)]++;
+                }
+            }
+            sizes = known;
+        }
+        return group.value() < known.length ? known[(int) group.value()] : 0;
+    }
+
+    /// For how many data groups this one has the vShards, from 1 to [#SHARE_MAX]. Its budgets are
+    /// that multiple of the usual ones (rule G11).
+    public int shareOf(GroupId group) {
+        return Math.clamp(
+                (long) sizeOf(group) * (groups.size() - 1) / VShardId.COUNT, 1, SHARE_MAX);
     }
 
     /// A copy with the group replaced, or added if its id is the next one.

@@ -180,8 +180,13 @@ final class LeaderBalance {
 
     private boolean isLedBy(GroupInfo group, NodeId node) {
         return !scheduler.isMoving(group)
-                && !group.id().equals(GroupId.METADATA)
+                && counts(group)
                 && scheduler.members(group).getFirst().node().equals(node);
+    }
+
+    /// Spare groups cost their leaders nothing, and must not displace the one that has the data.
+    private boolean counts(GroupInfo group) {
+        return !group.id().equals(GroupId.METADATA) && !Layout.isSpare(view, group.id());
     }
 
     private int lead(NodeId node) {
@@ -189,7 +194,7 @@ final class LeaderBalance {
     }
 
     private void count(GroupInfo group, NodeId node, int change) {
-        if (!group.id().equals(GroupId.METADATA) && leads.containsKey(node)) {
+        if (counts(group) && leads.containsKey(node)) {
             leads.merge(node, change, Integer::sum);
         }
     }

@@ -129,12 +129,13 @@ public final class Rebalancer {
         }
     }
 
-    /// The moves that should begin now; none during a rolling upgrade, or while placement is
-    /// paused.
+    /// The moves that should begin now; none during a rolling upgrade, while placement is paused,
+    /// or in a compact cluster ([Layout]).
     ///
     /// @param nowMicros the cluster's time
     public static List<Shift> plan(MetadataView view, ClusterLoad load, long nowMicros) {
         if (!load.isKnown()
+                || Layout.isCompact(view)
                 || view.version() < Decision.VERSION
                 || Placement.isPaused(view)
                 || RestoreState.in(view.settings()) != null

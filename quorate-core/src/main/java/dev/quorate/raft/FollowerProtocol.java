@@ -81,7 +81,7 @@ final class FollowerProtocol {
     /// Whether to ignore entries, because the disk is too slow (rule R10) or the state machine has
     /// stopped (rule R9).
     private boolean takesNothing(AppendRequest request) {
-        RaftConfig.Limits limits = replica.config().limits();
+        RaftConfig.Limits limits = replica.limits();
         long waiting = log.lastIndex() - replica.applier().durablyApplied();
         // a restarted leader can apply entries, and so take the snapshot, only after a commit in
         // its term

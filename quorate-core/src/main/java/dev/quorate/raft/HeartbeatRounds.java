@@ -191,7 +191,7 @@ final class HeartbeatRounds {
     /// fetch a snapshot.
     private long compactableIndex(Moment now, Leader leader) {
         long least = replica.persistence().durableIndex();
-        long retained = config.limits().retainEntries();
+        long retained = replica.limits().retainEntries();
         for (Progress follower : leader.followers()) {
             boolean silent =
                     now.nanos() - follower.heardNanos() > replica.electionTimer().awayNanos();

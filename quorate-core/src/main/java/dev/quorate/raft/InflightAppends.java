@@ -5,7 +5,7 @@ package dev.quorate.raft;
 final class InflightAppends {
     private final long[] lastIndexes;
     private final int[] sizes;
-    private final long bytesMax;
+    private long bytesMax;
     private int head;
     private int count;
     private long bytes;
@@ -13,6 +13,10 @@ final class InflightAppends {
     InflightAppends(RaftConfig.Limits limits) {
         lastIndexes = new long[limits.inflightMessages()];
         sizes = new int[limits.inflightMessages()];
+        bytesMax = limits.inflightBytes();
+    }
+
+    void limit(RaftConfig.Limits limits) {
         bytesMax = limits.inflightBytes();
     }
 

@@ -57,7 +57,7 @@ final class LeaderProtocol {
         leader.configure(
                 replica.configuration(),
                 replica.self(),
-                config.limits(),
+                replica.limits(),
                 log.lastIndex(),
                 now.nanos());
     }
@@ -69,7 +69,7 @@ final class LeaderProtocol {
         if (leader.handover() != null) {
             out.emit(new Rejected(requestId, Reason.NOT_LEADER, config.self()));
         } else if (!propose.isContinuation()
-                && log.bytesAfter(replica.commitIndex()) > config.limits().uncommittedBytes()) {
+                && log.bytesAfter(replica.commitIndex()) > replica.limits().uncommittedBytes()) {
             out.emit(new Rejected(requestId, Reason.OVERLOADED, config.self()));
         } else {
             long index = append(now, propose.kind(), propose.command(), propose.afterMicros());

@@ -443,4 +443,9 @@ final class Progress {
     void readingLog(boolean reading) {
         readingLog = reading;
     }
+
+    /// The replica has got other limits.
+    void limit(RaftConfig.Limits limits) {
+        inflight.limit(limits);
+    }
 }

@@ -323,6 +323,7 @@ public final class Raft {
             case RaftInput.ApplyStopped() -> installer.applyStopped(now);
             case RaftInput.ApplyResumed() -> replica.applyFailed(false);
             case RaftInput.Room(boolean isShort) -> replica.lacksRoom(isShort);
+            case RaftInput.Share(int groups) -> replica.share(groups);
             case RaftInput.Disk(DiskState state) -> replica.stalls().disk(state);
             case RaftInput.LogRead(ReplicaId peer, List<Entry> entries) ->
                     logRead(now, peer, entries, credits, out);
@@ -397,7 +398,7 @@ public final class Raft {
     /// Evicts entries from memory: applied ones above the cache limits, then unapplied ones above
     /// the limit for messages. Entries that are not both committed and durable always stay.
     private void evict() {
-        RaftConfig.Limits limits = replica.config().limits();
+        RaftConfig.Limits limits = replica.limits();
         long applied = replica.applier().appliedIndex();
         replica.log().evict(Math.min(applied, replica.role().sentIndex()), limits.sentBytes());
         replica.log().evict(applied, limits.cacheBytes());

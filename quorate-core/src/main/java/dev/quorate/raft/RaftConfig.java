@@ -98,6 +98,9 @@ public record RaftConfig(
             int persistsInFlight,
             int compactEntries,
             int retainEntries) {
+        /// More bytes in flight would overflow the queue of a link.
+        private static final int INFLIGHT_SHARE_MAX = 3;
+
         /// Suits a node with hundreds of groups.
         public static final Limits DEFAULT =
                 new Limits(256 << 10, 64, 4 << 20, 16 << 20, 1 << 20, 1 << 20, 4, 4096, 100_000);
@@ -121,6 +124,24 @@ public record RaftConfig(
         /// have lived for some seconds.
         int sentBytes() {
             return cacheBytes / 256;
+        }
+
+        /// The limits of a group that does the work of several (rule G11).
+        Limits times(int share) {
+            return new Limits(
+                    messageBytes,
+                    inflightMessages,
+                    times(inflightBytes, Math.min(share, INFLIGHT_SHARE_MAX)),
+                    times(uncommittedBytes, share),
+                    times(cacheBytes, share),
+                    applyBytes,
+                    persistsInFlight,
+                    compactEntries,
+                    times(retainEntries, share));
+        }
+
+        private static int times(int limit, int share) {
+            return Math.clamp((long) limit * share, 0, Integer.MAX_VALUE);
         }
 
         /// A copy with other limits on the length of the log.

@@ -103,6 +103,9 @@ public sealed interface RaftInput {
     /// Whether this node has too little disk space to lead (rule R8).
     record Room(boolean isShort) implements RaftInput {}
 
+    /// The group does the work of so many, and gets that multiple of its limits (rule G11).
+    record Share(int groups) implements RaftInput {}
+
     /// The state of the journal's disk has changed.
     record Disk(DiskState state) implements RaftInput {}
 

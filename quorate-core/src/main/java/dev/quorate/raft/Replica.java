@@ -19,6 +19,7 @@ final class Replica {
     private final ElectionTimer electionTimer;
     private final Stalls stalls;
 
+    private RaftConfig.Limits limits;
     private long term;
     private @Nullable ReplicaId votedFor;
     private long promisedNanos;
@@ -41,6 +42,7 @@ final class Replica {
 
     Replica(RaftConfig config, RandomGenerator random, Moment now, Restored restored) {
         this.config = config;
+        this.limits = config.limits();
         this.log = new Log(restored);
         this.configurations = new Configurations(config.initial(), restored.configurations());
         this.persistence = new Persistence(config.limits(), log);
@@ -77,6 +79,18 @@ final class Replica {
 
     RaftConfig config() {
         return config;
+    }
+
+    /// Those of the configuration, for the group's present share of the work.
+    RaftConfig.Limits limits() {
+        return limits;
+    }
+
+    void share(int groups) {
+        limits = config.limits().times(groups);
+        if (role instanceof Role.Leader leader) {
+            leader.followers().forEach(follower -> follower.limit(limits));
+        }
     }
 
     ReplicaId self() {

@@ -2,7 +2,6 @@ package dev.quorate.recovery;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.UnknownCommand;
-import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.raft.Entry;
@@ -37,7 +36,7 @@ final class SurvivingData implements AutoCloseable {
 
     private final Survivors survivors;
     private final List<SurvivingReplica> replicas;
-    private final int foundingGroups;
+    private final Map<String, String> settings;
     private final Map<GroupId, GroupFinding> findings = new TreeMap<>();
     private final Map<GroupId, Long> certain = new TreeMap<>();
     private final Map<GroupId, ReplayedReplica> states = new TreeMap<>();
@@ -55,8 +54,7 @@ final class SurvivingData implements AutoCloseable {
             long copyBytesMax) {
         this.survivors = survivors;
         this.replicas = replicas;
-        foundingGroups =
-                Integer.parseInt(view.settings().getOrDefault(ClusterSettings.GROUPS, "1"));
+        settings = view.settings();
         roomBytes = copyBytesMax;
         for (GroupFinding found : groups) {
             findings.put(found.group(), found);
@@ -99,8 +97,7 @@ final class SurvivingData implements AutoCloseable {
 
     private ReplayedReplica open(SurvivingReplica replica, StateMachine machine) {
         return new ReplayedReplica(
-                machine,
-                vshard -> Founding.groupOf(vshard, foundingGroups).equals(replica.group()));
+                machine, vshard -> Founding.firstOwner(vshard, settings).equals(replica.group()));
     }
 
     ReplayedReplica state(GroupId group) {

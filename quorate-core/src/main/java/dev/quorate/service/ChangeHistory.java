@@ -23,7 +23,7 @@ public final class ChangeHistory {
     /// Size from which on a report includes no further entry.
     static final int REPORT_BYTES = 128 << 10;
 
-    private final int bytesMax;
+    private int bytesMax;
     private final Consumer<Change> dropped;
     // the first `head` changes are dropped already
     private final ArrayList<Change> changes = new ArrayList<>();
@@ -46,6 +46,11 @@ public final class ChangeHistory {
         this.dropped = dropped;
         this.begins = begins;
         this.bytesMax = bytesMax;
+    }
+
+    /// Sets the size of the kept changes, from the next one on.
+    void limit(int nextBytesMax) {
+        bytesMax = nextBytesMax;
     }
 
     /// Adds a change; its index is not lower than that of the last one.

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 final class DroppedChanges {
     private static final int FIRST_CAPACITY = 16;
 
-    private final int countMax;
+    private int countMax;
 
     // a ring, oldest first; its capacity doubles up to `countMax`
     private long[] fingerprints = new long[0];
@@ -46,9 +46,7 @@ final class DroppedChanges {
     /// Adds a change; its index is not lower than that of the last one.
     void add(long fingerprint, long index) {
         if (count == countMax) {
-            raiseFloor(vshardOf(fingerprints[head]), indexes[head]);
-            head = slot(1);
-            count--;
+            forgetFirst();
         } else if (count == indexes.length) {
             int capacity = Math.min(countMax, Math.max(FIRST_CAPACITY, 2 * count));
             fingerprints = Arrays.copyOf(fingerprints, capacity);
@@ -57,6 +55,36 @@ final class DroppedChanges {
         int last = slot(count++);
         fingerprints[last] = fingerprint;
         indexes[last] = index;
+    }
+
+    private void forgetFirst() {
+        raiseFloor(vshardOf(fingerprints[head]), indexes[head]);
+        head = slot(1);
+        count--;
+    }
+
+    /// Sets the number of fingerprints.
+    void limit(int nextCountMax) {
+        countMax = nextCountMax;
+        while (count > countMax) {
+            forgetFirst();
+        }
+        long[] keptFingerprints =
+                IntStream.range(0, count).mapToLong(i -> fingerprints[slot(i)]).toArray();
+        indexes = IntStream.range(0, count).mapToLong(i -> indexes[slot(i)]).toArray();
+        fingerprints = keptFingerprints;
+        head = 0;
+    }
+
+    /// An index after which at most so many changes of a vShard were dropped, and all are known.
+    long floor(int vshard, int changesMax) {
+        int left = changesMax;
+        for (int i = count - 1; i >= 0; i--) {
+            if (vshardOf(fingerprints[slot(i)]) == vshard && left-- == 0) {
+                return Math.max(floor(vshard), indexes[slot(i)]);
+            }
+        }
+        return floor(vshard);
     }
 
     private int slot(int number) {

@@ -36,6 +36,7 @@ public final class KeyHistory {
     // the entry with which a vShard was last removed
     private final TreeMap<VShardId, Long> departures = new TreeMap<>();
     private @Nullable Change ofAnyKey;
+    private int share = 1;
 
     /// Creates an empty history.
     ///
@@ -58,6 +59,17 @@ public final class KeyHistory {
                             dropped.add(DroppedChanges.fingerprint(gone.key()), gone.index());
                             keys.offer(gone);
                         });
+    }
+
+    /// The group has the keys of so many, and keeps that multiple of changes (rule G11). What moves
+    /// with one vShard stays within the usual size.
+    public void share(int groups) {
+        if (groups != share) {
+            share = groups;
+            recent.limit(bytesMax * groups);
+            dropped.limit(bytesMax / BYTES_PER_DROPPED * groups);
+            watched.share(bytesMax, groups);
+        }
     }
 
     /// The changes in this group's own log; new ones are added there.
@@ -235,19 +247,45 @@ public final class KeyHistory {
         }
 
         private EpochChanges unsent(long firstIndex) {
+            int droppedMax = bytesMax / BYTES_PER_DROPPED;
             // a replica that has lost the earlier parts must see that they are missing
-            long floor = Math.max(sent, dropped.floor(vshard.value()));
+            long floor = Math.max(sent, dropped.floor(vshard.value(), droppedMax));
+            List<Change> own =
+                    recent.kept(Math.max(floor, firstIndex)).stream()
+                            .filter(change ->
+                                    KeySlot.vshardOf(change.key().toByteArray()).equals(vshard))
+                            .toList();
+            int surplus = surplusOf(own);
+            if (surplus > droppedMax) {
+                floor = own.get(surplus - droppedMax - 1).index();
+            }
             EpochChanges present =
                     new EpochChanges(
                             move.sourceEpoch(), move.source(), firstIndex, floor, ofAnyKey);
-            long after = Math.max(floor, firstIndex);
-            dropped.copyTo(present, vshard, after);
-            for (Change change : recent.kept(after)) {
-                if (KeySlot.vshardOf(change.key().toByteArray()).equals(vshard)) {
+            dropped.copyTo(present, vshard, Math.max(floor, firstIndex));
+            for (int i = 0; i < own.size(); i++) {
+                Change change = own.get(i);
+                if (i >= surplus) {
                     present.add(change);
+                } else if (change.index() > floor) {
+                    present.addDropped(DroppedChanges.fingerprint(change.key()), change.index());
                 }
             }
             return present;
+        }
+
+        /// How many of the oldest changes, in whole entries, a history of the usual size would not
+        /// have.
+        private int surplusOf(List<Change> changes) {
+            long bytes = changes.stream().mapToLong(Change::bytes).sum();
+            int count = 0;
+            while (bytes > bytesMax && changes.get(count).index() < changes.getLast().index()) {
+                long index = changes.get(count).index();
+                while (changes.get(count).index() == index) {
+                    bytes -= changes.get(count++).bytes();
+                }
+            }
+            return count;
         }
     }
 
@@ -278,7 +316,7 @@ public final class KeyHistory {
     private void shrink(Consumer<EpochChanges> reduce) {
         long excess =
                 arrivals.values().stream().mapToLong(ShardArrival::bytes).sum()
-                        - (long) ARRIVED_FACTOR * bytesMax;
+                        - (long) ARRIVED_FACTOR * bytesMax * share;
         for (ShardArrival arrival : arrivals.values()) {
             for (EpochChanges epoch : arrival.earlier()) {
                 if (excess <= 0) {

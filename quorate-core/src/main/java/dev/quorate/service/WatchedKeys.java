@@ -15,6 +15,7 @@ final class WatchedKeys {
     private final LinkedHashMap<Bytes, Long> completeAfter = new LinkedHashMap<>();
     private final ChangeHistory older;
     private int namesBytes;
+    private int namesBytesMax = NAMES_BYTES_MAX;
 
     WatchedKeys(int bytesMax) {
         older =
@@ -26,6 +27,12 @@ final class WatchedKeys {
                                         gone.key(), (_, index) -> Math.max(index, gone.index())));
     }
 
+    /// See [KeyHistory#share].
+    void share(int bytesMax, int groups) {
+        older.limit(bytesMax * groups);
+        namesBytesMax = NAMES_BYTES_MAX * groups;
+    }
+
     /// Keeps the changes of a key from now on.
     ///
     /// @param keptAfter the group's history has all its changes after this index
@@ -35,7 +42,7 @@ final class WatchedKeys {
         long index = known == null ? keptAfter : Math.min(known, keptAfter);
         completeAfter.putLast(key, index);
         namesBytes += known == null ? bytesOf(key) : 0;
-        while (namesBytes > NAMES_BYTES_MAX) {
+        while (namesBytes > namesBytesMax) {
             namesBytes -= bytesOf(completeAfter.pollFirstEntry().getKey());
         }
         return index;

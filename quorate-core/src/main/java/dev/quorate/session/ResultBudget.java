@@ -47,7 +47,7 @@ public final class ResultBudget {
     /// Why a write must wait; null if it may be proposed now.
     ///
     /// @param countMax results of sessions that one group may keep
-    public @Nullable String refusal(GroupId id, SessionKey key, int countMax, long nowMicros) {
+    public @Nullable String refusal(GroupId id, SessionKey key, long countMax, long nowMicros) {
         Group group = groups.get(id);
         if (group == null) {
             return null;
@@ -65,7 +65,7 @@ public final class ResultBudget {
     }
 
     private @Nullable String excess(
-            GroupId id, SessionKey key, KeptResults.Usage own, int countMax, long nowMicros) {
+            GroupId id, SessionKey key, KeptResults.Usage own, long countMax, long nowMicros) {
         if (!key.hasRequestId() && own.count() >= countMax) {
             return "%s already keeps the results of %d session writes (limits.remembered); try again later"
                     .formatted(id, own.count());

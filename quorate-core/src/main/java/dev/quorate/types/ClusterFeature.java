@@ -163,7 +163,11 @@ public enum ClusterFeature {
     /// messages take locks.
     GROUP_EFFECTS(ClusterVersion.V7),
     /// Messages to entities that name their caller. Before, all callers share one turn on a lane.
-    NAMED_CALLERS(ClusterVersion.V7);
+    NAMED_CALLERS(ClusterVersion.V7),
+
+    /// Clusters that keep all vShards in one group until it is too large. An earlier release would
+    /// not spread them, nor recover one that was founded so.
+    COMPACT_LAYOUT(ClusterVersion.V7);
 
     private final int since;
 

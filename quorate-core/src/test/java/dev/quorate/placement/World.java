@@ -46,16 +46,16 @@ final class World {
     }
 
     World(List<NodeInfo> nodes, int groups, int replicationFactor, PlacementOptions options) {
+        this(
+                Founding.batch(new ClusterId(1, 2), nodes, groups, replicationFactor),
+                replicationFactor,
+                options);
+    }
+
+    World(MetadataEntry founding, int replicationFactor, PlacementOptions options) {
         this.options = options;
         this.replicationFactor = replicationFactor;
-        state =
-                MetadataState.EMPTY
-                        .apply(
-                                1,
-                                1,
-                                Founding.batch(
-                                        new ClusterId(1, 2), nodes, groups, replicationFactor))
-                        .state();
+        state = MetadataState.EMPTY.apply(1, 1, founding).state();
     }
 
     static List<NodeInfo> infos(int count) {

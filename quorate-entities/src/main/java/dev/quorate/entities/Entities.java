@@ -72,6 +72,12 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
         return new Entities(Collections.unmodifiableSortedMap(types), null, Set.of(), List.of());
     }
 
+    /// @hidden
+    @Override
+    public boolean hasOnlyEntities() {
+        return store == null;
+    }
+
     /// Hosts the Redis store, too. Both use its engine, and neither sees the keys of the other.
     ///
     /// @param redis the node's `KvStateMachines`, which the caller closes after the node

@@ -124,7 +124,11 @@ class EntityQueriesTest {
 
     @BeforeEach
     void start() {
-        node = Quorate.startSingle(directory, Entities.of(ITEM).with(INDEXED, EDGES));
+        node =
+                Quorate.builder(directory)
+                        .setting("cluster.groups", "4")
+                        .machines(Entities.of(ITEM).with(INDEXED, EDGES))
+                        .start();
         await().atMost(LIMIT).ignoreExceptions().until(() -> search("any").isEmpty());
     }
 
@@ -135,7 +139,11 @@ class EntityQueriesTest {
 
     private void restart(DeclaredTable... tables) {
         node.close();
-        node = Quorate.startSingle(directory, Entities.of(hosted).with(tables));
+        node =
+                Quorate.builder(directory)
+                        .setting("cluster.groups", "4")
+                        .machines(Entities.of(hosted).with(tables))
+                        .start();
     }
 
     private Queries all() {

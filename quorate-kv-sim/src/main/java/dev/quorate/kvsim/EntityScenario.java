@@ -8,6 +8,7 @@ import dev.quorate.kvsim.cluster.StoredRows;
 import dev.quorate.kvsim.entities.AdaptedLists;
 import dev.quorate.kvsim.entities.EntityClients;
 import dev.quorate.kvsim.entities.EvolvingEntity;
+import dev.quorate.kvsim.entities.LayoutChanges;
 import dev.quorate.kvsim.entities.RecoveredEntities;
 import dev.quorate.kvsim.entities.SimEntities;
 import dev.quorate.metadata.GroupInfo;
@@ -55,6 +56,14 @@ public enum EntityScenario implements CountingScenario {
     /// Each entity must have the writes that the report promises. Without the application's
     /// classes, the recovery must make the same repairs or refuse.
     ENTITIES_RECOVER,
+
+    /// The cluster spreads and returns to one group, under load and faults: see [LayoutChanges].
+    ENTITIES_LAYOUTS {
+        @Override
+        public Map<String, Integer> playCounting(SimCluster cluster) {
+            return LayoutChanges.play(cluster);
+        }
+    },
 
     /// The backup of a service with timers is restored into a new cluster that hosts its adapter.
     ENTITIES_ADAPTER {

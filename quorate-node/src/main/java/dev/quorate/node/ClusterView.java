@@ -5,6 +5,7 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A node's view of its cluster at one instant. Immutable; the node publishes a new view whenever
@@ -104,5 +105,13 @@ public record ClusterView(
     public boolean ready() {
         return !groupOfVShard.isEmpty()
                 && groups.stream().allMatch(group -> group.leader() != null);
+    }
+
+    /// Group 0, and the groups that own vShards.
+    public List<Group> groupsInUse() {
+        Set<GroupId> owners = Set.copyOf(groupOfVShard);
+        return groups.stream()
+                .filter(group -> group.id().equals(GroupId.METADATA) || owners.contains(group.id()))
+                .toList();
     }
 }

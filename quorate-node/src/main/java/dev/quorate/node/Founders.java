@@ -1,5 +1,6 @@
 package dev.quorate.node;
 
+import dev.quorate.api.StateMachineFactory;
 import dev.quorate.metadata.CaCertificate;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataCodec;
@@ -8,6 +9,9 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.UnknownFields;
 import dev.quorate.node.address.Addresses;
+import dev.quorate.node.call.EntityHost;
+import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.config.SettingKey;
 import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.FoundingTicket;
 import dev.quorate.node.directory.KnownPeer;
@@ -105,6 +109,17 @@ public final class Founders {
     /// @throws StartRefused if a directory already contains a node
     /// @throws IOException if a file cannot be written
     public static ClusterId prepare(Plan plan) throws IOException {
+        return prepare(plan, /* isCompact= */ false);
+    }
+
+    /// Whether a node with this program and configuration founds a compact cluster (rule G8).
+    static boolean prefersCompact(QuorateConfig config, StateMachineFactory machines) {
+        return machines instanceof EntityHost.Unopened entities
+                && entities.hasOnlyEntities()
+                && config.isDefault(SettingKey.CLUSTER_GROUPS);
+    }
+
+    static ClusterId prepare(Plan plan, boolean isCompact) throws IOException {
         requireBlank(plan.founders());
         plan.founders().forEach(Founders::checkSettings);
         ClusterId cluster = newClusterId();
@@ -127,7 +142,8 @@ public final class Founders {
             Bytes pin = linked ? papers.get(i).pin() : Bytes.EMPTY;
             nodes.add(info(new NodeId(i + 1L), plan.founders().get(i), pin));
         }
-        Bytes founding = MetadataCodec.encode(founding(cluster, nodes, plan, authority));
+        MetadataEntry.Batch batch = founding(cluster, nodes, plan, authority);
+        Bytes founding = MetadataCodec.encode(isCompact ? Founding.compact(batch, nodes) : batch);
         List<Member> members = metadataMembers(nodes, firstReplicas(plan));
         List<Path> made = new ArrayList<>();
         try {
@@ -201,7 +217,7 @@ public final class Founders {
                 : ClusterCa.create(cluster);
     }
 
-    private static MetadataEntry founding(
+    private static MetadataEntry.Batch founding(
             ClusterId cluster, List<NodeInfo> nodes, Plan plan, @Nullable ClusterCa authority) {
         int replicas = firstReplicas(plan);
         MetadataEntry.Batch batch =

@@ -47,7 +47,8 @@ final class NodeSampler implements Supplier<NodeSample> {
                 relays(),
                 parts.identityWatch().conflicts(),
                 parts.identityWatch().whyYields(),
-                parts.whyHung());
+                parts.whyHung(),
+                parts.loadMeter().lastGroups());
     }
 
     private List<HealthReport.RelayedPeer> relays() {

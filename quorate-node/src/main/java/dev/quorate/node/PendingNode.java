@@ -29,13 +29,13 @@ public final class PendingNode implements AutoCloseable {
 
     private volatile @Nullable Quorate started;
 
-    private PendingNode(QuorateConfig config) {
-        firstStart = new FirstStart(config);
+    private PendingNode(QuorateConfig config, StateMachineFactory machines) {
+        firstStart = new FirstStart(config, Founders.prefersCompact(config, machines));
     }
 
     static PendingNode begin(
             QuorateConfig config, StateMachineFactory machines, @Nullable Procedures procedures) {
-        PendingNode pending = new PendingNode(config);
+        PendingNode pending = new PendingNode(config, machines);
         Thread.ofPlatform()
                 .name("quorate-start")
                 .daemon(false)

@@ -222,7 +222,7 @@ public final class Quorate implements Cluster, AutoCloseable {
     ///
     /// @throws StartRefused if the node must not start or did not become ready
     public static Quorate startSingle(Path directory, StateMachineFactory factory) {
-        prepareSingle(directory);
+        prepareSingle(QuorateConfig.load(directory), factory);
         Quorate node = start(QuorateConfig.load(directory), factory);
         String why = node.whyNotReady(SINGLE_READY);
         if (!why.isEmpty()) {
@@ -233,12 +233,15 @@ public final class Quorate implements Cluster, AutoCloseable {
     }
 
     /// Prepares an empty directory for a node without links.
-    static void prepareSingle(Path directory) {
+    static void prepareSingle(QuorateConfig config, StateMachineFactory factory) {
+        Path directory = config.directory();
         if (new NodeDirectory(directory).isBlank()) {
             Map<String, String> settings = Map.of("journal.segment", SINGLE_SEGMENT);
             Founder self = new Founder(directory, "", "", "", settings);
             try {
-                Founders.prepare(new Plan(List.of(self), SINGLE_GROUPS, 1, directory));
+                Founders.prepare(
+                        new Plan(List.of(self), SINGLE_GROUPS, 1, directory),
+                        Founders.prefersCompact(config, factory));
             } catch (IOException failure) {
                 throw new StartRefused(directory + " cannot be prepared: " + failure, failure);
             }

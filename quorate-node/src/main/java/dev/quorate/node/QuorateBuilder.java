@@ -107,8 +107,9 @@ public final class QuorateBuilder {
     /// @throws StartRefused if the directory of a single node cannot be prepared
     public PendingNode begin() {
         QuorateConfig config = load();
+        StateMachineFactory program = machines == null ? Services.of() : machines;
         if (config.links().listen().isEmpty() && config.formation().cluster() == null) {
-            Quorate.prepareSingle(directory);
+            Quorate.prepareSingle(config, program);
             config = load();
         } else if (config.formation().cluster() == null
                 && config.formation().founders().isEmpty()
@@ -120,7 +121,7 @@ public final class QuorateBuilder {
                             + " single node, remove links.listen; for a cluster, also of one node,"
                             + " set cluster.name, cluster.secret-file and cluster.founders");
         }
-        return PendingNode.begin(config, machines == null ? Services.of() : machines, procedures);
+        return PendingNode.begin(config, program, procedures);
     }
 
     QuorateConfig load() {

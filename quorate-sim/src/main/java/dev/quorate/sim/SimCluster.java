@@ -35,6 +35,7 @@ public final class SimCluster {
     private final String label;
     private final Scenario.Draw draw;
     private @Nullable World world;
+    private boolean prefersCompact;
 
     SimCluster(String label, Scenario.Draw draw) {
         this.label = label;
@@ -58,7 +59,13 @@ public final class SimCluster {
                         new Machines(application));
         created.application = application;
         created.firstBuild = build;
+        created.prefersCompact = prefersCompact;
         create(created, Workload::new);
+    }
+
+    /// Lets [#create] found a compact cluster, as far as its nodes allow that.
+    public void preferCompact() {
+        prefersCompact = true;
     }
 
     /// Creates the nodes of a world, with clients of the simulator.

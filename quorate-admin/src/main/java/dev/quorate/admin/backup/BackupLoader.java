@@ -11,6 +11,7 @@ import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.node.backup.ClusterImport;
 import dev.quorate.node.objects.DirectoryStore;
+import dev.quorate.placement.Layout;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +79,7 @@ final class BackupLoader {
     }
 
     /// A backup that was read back intact.
-    private record Verified(StoredBackup backup, StoredBackup.Content content) {}
+    private record Verified(StoredBackup backup, StoredBackup.Content content, long bytes) {}
 
     /// If the latest backup before a moment is damaged, an earlier one may lead there too.
     private Verified baseFor(BackupCatalog directory, Instant moment) throws IOException {
@@ -86,7 +88,7 @@ final class BackupLoader {
         while (true) {
             requireEncryption(backup);
             try {
-                return new Verified(backup, verified(backup));
+                return verified(backup);
             } catch (BackupFailed failed) {
                 counters.requireWanted();
                 damaged.add(backup.described().id());
@@ -100,13 +102,15 @@ final class BackupLoader {
     }
 
     private String load(StoredBackup source) throws IOException {
-        StoredBackup.Content content = verified(source);
+        Verified base = verified(source);
+        StoredBackup.Content content = base.content();
         source.requireVersion(node.version());
         counters.requireWanted();
         counters.keys(content.keys());
         BackupManifest manifest = source.manifest(content);
         SavedUsers saved = source.users(content);
         requireRightTo(saved);
+        makeRoomFor(base);
         ClusterImport target =
                 ClusterImport.begin(StateRestore.of(node), groups, content.id(), manifest);
         String users = restoreUsers(saved, target.number());
@@ -149,6 +153,7 @@ final class BackupLoader {
         StateRestore restore = StateRestore.of(node);
         SavedUsers saved = ArchivedMoments.usersAt(source, content, untilMicros);
         requireRightTo(saved);
+        makeRoomFor(base);
         // names the moment, so that an interrupted restore can be repeated
         String name = content.id() + "@" + moment.truncatedTo(ChronoUnit.MICROS);
         ClusterImport target =
@@ -189,6 +194,16 @@ final class BackupLoader {
                 .formatted(moment, content.id(), users + target.remarks());
     }
 
+    /// A compact cluster would spread afterwards, and so write most of the data twice (rule G9).
+    private void makeRoomFor(Verified backup) {
+        if (backup.bytes() > Layout.COMPACT_BYTES_MAX
+                && StateRestore.of(node).incomplete() == null) {
+            node.vshards()
+                    .endCompactness(
+                            "a backup of %d MiB is restored".formatted(backup.bytes() >> 20));
+        }
+    }
+
     /// Otherwise an observer would begin the restore, and leave it incomplete.
     private void requireRightTo(@Nullable SavedUsers users) {
         if (users != null
@@ -217,9 +232,15 @@ final class BackupLoader {
         }
     }
 
-    private StoredBackup.Content verified(StoredBackup source) throws IOException {
+    private Verified verified(StoredBackup source) throws IOException {
         requireEncryption(source);
         var _ = source.files().list(); // lets the downloads run ahead
-        return source.verified(_ -> counters.requireWanted());
+        AtomicLong bytes = new AtomicLong();
+        StoredBackup.Content content =
+                source.verified(size -> {
+                    counters.requireWanted();
+                    bytes.addAndGet(size);
+                });
+        return new Verified(source, content, bytes.get());
     }
 }

@@ -400,6 +400,14 @@ public final class AdminApi {
                             Done.class,
                             "Lets the cluster move vShards automatically, or not")
                     .with(Trait.NEEDS_BODY);
+    public static final AdminRoute<AdminRequests.WantedLayout, Done> LAYOUT =
+            post(
+                            "/v1/placement/layout",
+                            OPERATOR,
+                            AdminRequests.WantedLayout.class,
+                            Done.class,
+                            "Moves all vShards to one group, or spreads them")
+                    .with(Trait.NEEDS_BODY);
     public static final AdminRoute<NoFields, DecisionsDocument> DECISIONS =
             get(
                     "/v1/placement/decisions",

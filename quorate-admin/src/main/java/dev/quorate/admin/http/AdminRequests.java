@@ -142,6 +142,15 @@ public final class AdminRequests {
         }
     }
 
+    /// Body of [AdminApi#LAYOUT].
+    public record WantedLayout(
+            @Doc(
+                            value =
+                                    "whether all vShards move to one group; otherwise they are"
+                                            + " spread",
+                            required = true)
+                    boolean compact) {}
+
     /// Body of [AdminApi#REBALANCE_MODE].
     public record RebalanceMode(
             @Doc(value = "whether vShards move by load", required = true) boolean automatic) {}

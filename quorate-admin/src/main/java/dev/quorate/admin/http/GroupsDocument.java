@@ -1,9 +1,11 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.coordination.VShards;
 import dev.quorate.placement.ClusterLoad;
+import dev.quorate.placement.Layout;
 import dev.quorate.placement.PlacementConstraints;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -17,8 +19,18 @@ import org.jspecify.annotations.Nullable;
 /// The groups of data and the moves of vShards between them: the document at `/v1/groups`.
 ///
 /// @param preferredLeaders conditions on the nodes that should lead; null for none
+/// @param layout `compact` or `spread`; null from older releases
 public record GroupsDocument(
-        List<Group> groups, List<Move> moves, @Nullable String preferredLeaders) {
+        List<Group> groups,
+        List<Move> moves,
+        @Nullable String preferredLeaders,
+        @Nullable String layout) {
+
+    /// Creates a document without a layout.
+    public GroupsDocument(List<Group> groups, List<Move> moves, @Nullable String preferredLeaders) {
+        this(groups, moves, preferredLeaders, null);
+    }
+
     /// Creates a document without conditions on leaders.
     public GroupsDocument(List<Group> groups, List<Move> moves) {
         this(groups, moves, null);
@@ -73,6 +85,11 @@ public record GroupsDocument(
         moves = List.copyOf(moves);
     }
 
+    /// Whether the cluster keeps all vShards in one group, or is moving them there.
+    public boolean hasCompactLayout() {
+        return ClusterSettings.COMPACT.equals(layout);
+    }
+
     /// Whether the node that made this document knows the load.
     public boolean hasLoad() {
         return groups.stream().anyMatch(group -> group.load() != null);
@@ -96,7 +113,8 @@ public record GroupsDocument(
                                         one.misplaced()))
                         .toList(),
                 moves,
-                preferredLeaders);
+                preferredLeaders,
+                layout);
     }
 
     static GroupsDocument of(Quorate node) {
@@ -124,7 +142,8 @@ public record GroupsDocument(
                                         move.to().value(),
                                         move.cancelling()))
                         .toList(),
-                constraints.ofLeaders().isEmpty() ? null : constraints.ofLeaders());
+                constraints.ofLeaders().isEmpty() ? null : constraints.ofLeaders(),
+                Layout.nameOf(node.metadata().view()));
     }
 
     private static Map<GroupId, Load> loads(Quorate node) {

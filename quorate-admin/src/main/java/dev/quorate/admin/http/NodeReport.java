@@ -81,6 +81,8 @@ public record NodeReport(
     /// @param changing whether a membership change is in progress
     /// @param firstIndex first entry in the reporting node's log; 0 if it does not host the group
     /// @param lastIndex last entry in the reporting node's log
+    /// @param spare whether it stays empty until a compact cluster spreads; null from older
+    ///   releases
     public record Group(
             long id,
             @Nullable Long leader,
@@ -90,7 +92,33 @@ public record NodeReport(
             List<Long> learners,
             boolean changing,
             long firstIndex,
-            long lastIndex) {
+            long lastIndex,
+            @Nullable Boolean spare) {
+
+        /// Creates a group that is in use.
+        public Group(
+                long id,
+                @Nullable Long leader,
+                long term,
+                List<Long> replicas,
+                List<Long> voters,
+                List<Long> learners,
+                boolean changing,
+                long firstIndex,
+                long lastIndex) {
+            this(
+                    id,
+                    leader,
+                    term,
+                    replicas,
+                    voters,
+                    learners,
+                    changing,
+                    firstIndex,
+                    lastIndex,
+                    null);
+        }
+
         public Group {
             replicas = List.copyOf(replicas);
             voters = List.copyOf(voters);

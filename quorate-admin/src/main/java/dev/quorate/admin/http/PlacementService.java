@@ -40,7 +40,20 @@ public final class PlacementService implements HttpService {
         AdminApi.CONSTRAIN.serve(rules, (_, body) -> constrain(body));
         AdminApi.PREFER_LEADERS.serve(rules, (_, body) -> preferLeaders(body.text()));
         AdminApi.REPLICAS.serve(rules, (_, body) -> replicate(body.replicas()));
+        AdminApi.LAYOUT.serve(rules, (_, body) -> changeLayout(body.compact()));
         AdminApi.REBALANCE_MODE.serve(rules, (_, body) -> change(body.automatic()));
+    }
+
+    private Done changeLayout(boolean isCompact) {
+        if (isCompact) {
+            node.vshards().compact(node.load());
+        } else {
+            node.vshards().spread();
+        }
+        return new Done(
+                "The layout is %s, and %d vShards are moving. `quorate groups` shows the progress."
+                        .formatted(
+                                isCompact ? "compact" : "spread", node.vshards().moves().size()));
     }
 
     private Done apply(PlanShifts plan) {

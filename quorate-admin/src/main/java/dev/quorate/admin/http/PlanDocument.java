@@ -4,6 +4,7 @@ import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
 import dev.quorate.placement.ClusterLoad;
+import dev.quorate.placement.Layout;
 import dev.quorate.placement.Rebalancer;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
@@ -15,8 +16,20 @@ import org.jspecify.annotations.Nullable;
 /// @param known whether this node knows the load; only the leader of group 0 does
 /// @param leader the leader of group 0; null if this node knows none
 /// @param automatic whether the cluster carries out such plans by itself
+/// @param advice which change of the layout would help, and why; null for none
 public record PlanDocument(
-        boolean known, @Nullable Long leader, boolean automatic, List<Shift> shifts) {
+        boolean known,
+        @Nullable Long leader,
+        boolean automatic,
+        List<Shift> shifts,
+        @Nullable String advice) {
+
+    /// Creates a plan without advice.
+    public PlanDocument(
+            boolean known, @Nullable Long leader, boolean automatic, List<Shift> shifts) {
+        this(known, leader, automatic, shifts, null);
+    }
+
     /// VShards of one group that should move now.
     ///
     /// @param to the group that gets them; null for a new one
@@ -58,10 +71,15 @@ public record PlanDocument(
                 leader = group.leader().value();
             }
         }
+        String advice =
+                node.entityClient().outbox().isEmpty()
+                        ? ""
+                        : Layout.advice(node.metadata().view(), load);
         return new PlanDocument(
                 load.isKnown(),
                 leader,
                 Rebalancer.AUTO.equals(node.settings().get(ClusterSettings.REBALANCE)),
-                node.vshards().plan(load).stream().map(Shift::of).toList());
+                node.vshards().plan(load).stream().map(Shift::of).toList(),
+                advice.isEmpty() ? null : advice);
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.app.cli;
 
 import dev.quorate.admin.http.AdminApi;
+import dev.quorate.admin.http.AdminRequests;
 import dev.quorate.admin.http.AdminRequests.MergeTarget;
 import dev.quorate.admin.http.AdminRequests.MoveRange;
 import dev.quorate.admin.http.AdminRequests.NoFields;
@@ -10,7 +11,10 @@ import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.ProgressBar.Progress;
 import dev.quorate.app.output.SecurityTables;
+import dev.quorate.app.output.StatusTable;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -77,7 +81,12 @@ public final class GroupsCommand implements Callable<Integer> {
                         "CPU",
                         "P95",
                         "STORED"));
+        List<GroupsDocument.Group> spare =
+                document.groups().stream().filter(group -> isSpare(document, group)).toList();
         for (GroupsDocument.Group group : document.groups()) {
+            if (spare.contains(group)) {
+                continue;
+            }
             Long leader = group.leader();
             GroupsDocument.Load load = group.load();
             List<String> row = new ArrayList<>();
@@ -93,7 +102,11 @@ public final class GroupsCommand implements Callable<Integer> {
             row.addAll(load == null ? List.of("-", "-", "-", "-", "-", "-") : columns(load));
             rows.add(row);
         }
-        StringBuilder table = new StringBuilder(SecurityTables.table(rows));
+        return SecurityTables.table(rows) + StatusTable.spareGroups(spare.size()) + notes(document);
+    }
+
+    private static String notes(GroupsDocument document) {
+        StringBuilder table = new StringBuilder();
         for (GroupsDocument.Group group : document.groups()) {
             if (group.load() != null && group.load().hotVShard() != null) {
                 table.append(
@@ -126,6 +139,58 @@ public final class GroupsCommand implements Callable<Integer> {
             table.append("Preferred leaders: %s%n".formatted(document.preferredLeaders()));
         }
         return table.toString();
+    }
+
+    private static boolean isSpare(GroupsDocument document, GroupsDocument.Group group) {
+        return document.hasCompactLayout()
+                && group.vshards() == 0
+                && document.moves().stream().noneMatch(move -> move.to() == group.id());
+    }
+
+    /// Spreads a compact cluster before a command that needs data in several groups. The node would
+    /// do that too, but without showing the progress.
+    static void endCompactness(AdminOptions options, Duration timeout) {
+        if (groups(options).hasCompactLayout()) {
+            awaitMoves(options, timeout, GroupsCommand::moves);
+            var _ =
+                    options.first((client, endpoint) ->
+                            client.call(
+                                    endpoint,
+                                    AdminApi.LAYOUT,
+                                    new AdminRequests.WantedLayout(false)));
+            awaitMoves(options, timeout, GroupsCommand::moves);
+        }
+    }
+
+    /// Changes the layout; fails if `--wait` ends with another one.
+    static int changeLayout(AdminOptions options, WaitOptions wait, boolean isCompact) {
+        if (!change(
+                options,
+                wait,
+                AdminApi.LAYOUT,
+                new AdminRequests.WantedLayout(isCompact),
+                GroupsCommand::moves)) {
+            return 0;
+        }
+        GroupsDocument result = groups(options);
+        IntSummaryStatistics sizes =
+                result.groups().stream()
+                        .mapToInt(GroupsDocument.Group::vshards)
+                        .summaryStatistics();
+        if (isCompact ? sizes.getMax() < sizes.getSum() : sizes.getMax() > sizes.getMin() + 1) {
+            throw new CommandFailure(
+                    "Not all vShards have arrived, or some have left again: see `quorate why`, and"
+                            + " repeat the command.");
+        }
+        return done(
+                options,
+                isCompact
+                        ? "One group has all vShards."
+                        : "The vShards are spread over %d groups.".formatted(sizes.getCount()));
+    }
+
+    private static int moves(GroupsDocument document) {
+        return document.moves().size();
     }
 
     private static List<String> columns(GroupsDocument.Load load) {
@@ -167,9 +232,14 @@ public final class GroupsCommand implements Callable<Integer> {
             options.print(done, done.done() + "\n");
             return false;
         }
+        awaitMoves(options, wait.timeout(), remaining);
+        return true;
+    }
+
+    private static void awaitMoves(AdminOptions options, Duration timeout, Remaining remaining) {
         AtomicInteger most = new AtomicInteger();
         options.await(
-                wait.timeout(),
+                timeout,
                 () -> {
                     int left = remaining.in(groups(options));
                     int all = most.accumulateAndGet(left, Math::max);
@@ -179,7 +249,6 @@ public final class GroupsCommand implements Callable<Integer> {
                             "%d of %d vShards have moved".formatted(all - left, all));
                 },
                 "The vShards have not moved yet, but continue to. See `quorate groups`.");
-        return true;
     }
 
     private static GroupsDocument groups(AdminOptions options) {
@@ -224,6 +293,9 @@ public final class GroupsCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
+            if (groups(options).groups().stream().anyMatch(one -> one.id() == group)) {
+                endCompactness(options, wait.timeout());
+            }
             if (change(
                     options,
                     wait,

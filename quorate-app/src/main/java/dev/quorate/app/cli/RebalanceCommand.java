@@ -27,6 +27,8 @@ import picocli.CommandLine.Mixin;
             RebalanceCommand.Apply.class,
             RebalanceCommand.Automatic.class,
             RebalanceCommand.Manual.class,
+            RebalanceCommand.Spread.class,
+            RebalanceCommand.Compact.class,
         })
 public final class RebalanceCommand implements Callable<Integer> {
     @Mixin private AdminOptions options = new AdminOptions();
@@ -64,8 +66,11 @@ public final class RebalanceCommand implements Callable<Integer> {
     }
 
     public static String table(PlanDocument plan) {
+        String advice = plan.advice() == null ? "" : plan.advice() + "\n";
         if (plan.shifts().isEmpty()) {
-            return "No vShard should move: the load is small, or even enough.\n";
+            return advice.isEmpty()
+                    ? "No vShard should move: the load is small, or even enough.\n"
+                    : advice;
         }
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("FROM", "TO", "VSHARDS", "CAUSE"));
@@ -77,7 +82,7 @@ public final class RebalanceCommand implements Callable<Integer> {
                             Integer.toString(shift.vshards().size()),
                             shift.cause()));
         }
-        return SecurityTables.table(rows);
+        return SecurityTables.table(rows) + advice;
     }
 
     private static String target(PlanDocument.Shift shift) {
@@ -128,6 +133,7 @@ public final class RebalanceCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
+            GroupsCommand.endCompactness(options, new WaitOptions().timeout());
             return change(options, AdminApi.REBALANCE_MODE, new RebalanceMode(true));
         }
     }
@@ -140,6 +146,41 @@ public final class RebalanceCommand implements Callable<Integer> {
         @Override
         public Integer call() {
             return change(options, AdminApi.REBALANCE_MODE, new RebalanceMode(false));
+        }
+    }
+
+    /// `quorate rebalance spread`.
+    @Command(
+            name = "spread",
+            description = {
+                "Gives all groups equally many vShards, while clients use them.",
+                "More CPUs and nodes share the work, but most transactions then span groups."
+            })
+    static final class Spread implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+        @Mixin private WaitOptions wait = new WaitOptions();
+
+        @Override
+        public Integer call() {
+            return GroupsCommand.changeLayout(options, wait, /* isCompact= */ false);
+        }
+    }
+
+    /// `quorate rebalance compact`.
+    @Command(
+            name = "compact",
+            description = {
+                "Moves all vShards to one group, while clients use them.",
+                "Writes and transactions of entities cost less, but one node runs all handlers and"
+                        + " tasks."
+            })
+    static final class Compact implements Callable<Integer> {
+        @Mixin private AdminOptions options = new AdminOptions();
+        @Mixin private WaitOptions wait = new WaitOptions();
+
+        @Override
+        public Integer call() {
+            return GroupsCommand.changeLayout(options, wait, /* isCompact= */ true);
         }
     }
 }

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Formats a [NodeReport] as text.
 public final class StatusTable {
@@ -40,8 +41,10 @@ public final class StatusTable {
         rows.add(List.of("NODE", "REACH", "LINK", "STATE", "LEADS", "REPLICAS", "REDIS", "LINKS"));
         for (NodeReport.Node node : report.nodes()) {
             long replicas =
-                    report.groups().stream()
-                            .filter(group -> group.replicas().contains(node.id()))
+                    inUse(report).filter(group -> group.replicas().contains(node.id())).count();
+            long leads =
+                    inUse(report)
+                            .filter(group -> Objects.equals(group.leader(), node.id()))
                             .count();
             rows.add(
                     List.of(
@@ -49,7 +52,7 @@ public final class StatusTable {
                             Objects.requireNonNullElse(node.reach(), "?"),
                             node.linkUp() ? "up" : "down",
                             node.state(),
-                            Long.toString(report.ledBy(node.id())),
+                            Long.toString(leads),
                             Long.toString(replicas),
                             node.client(),
                             node.links()));
@@ -94,7 +97,20 @@ public final class StatusTable {
             text.append(without > NAMED_MAX ? ", …)" : ")");
         }
         text.append('\n');
+        text.append(spareGroups(report.groups().size() - inUse(report).count()));
         appendMembers(report, text);
+    }
+
+    private static Stream<NodeReport.Group> inUse(NodeReport report) {
+        return report.groups().stream().filter(group -> !Objects.equals(group.spare(), true));
+    }
+
+    /// The line about the empty groups of a compact cluster; empty if there are none.
+    public static String spareGroups(long count) {
+        return count == 0
+                ? ""
+                : "compact: %d further groups stay empty until `quorate rebalance spread`%n"
+                        .formatted(count);
     }
 
     /// Lists groups whose members differ from their placement, or are being changed.

@@ -72,6 +72,7 @@ final class EntityEvaluator implements EffectEvaluator {
     private List<Evaluation> results = new ArrayList<>();
     private @Nullable Started started;
     private long term;
+    private int share = 1;
 
     /// Whether timers are queued. The core starts no further round before their end.
     private boolean isFiring;
@@ -140,6 +141,12 @@ final class EntityEvaluator implements EffectEvaluator {
     }
 
     @Override
+    public void share(int groups) {
+        share = groups;
+        machine.share(groups);
+    }
+
+    @Override
     public void submit(EvaluationBatch batch) {
         if (batch.term() != term) {
             reset();
@@ -192,7 +199,7 @@ final class EntityEvaluator implements EffectEvaluator {
         }
         calls.ofWrites.start();
         while (!queue.isEmpty()
-                && overlay.bytes() < OVERLAY_BYTES_MAX
+                && overlay.bytes() < OVERLAY_BYTES_MAX * share
                 && !calls.ofWrites.isUsed()) {
             switch (queue.remove()) {
                 case Message message -> evaluate(message, nowNanos, isApplied);
@@ -223,7 +230,7 @@ final class EntityEvaluator implements EffectEvaluator {
         isFiring = true;
         queue.addFirst(TIMERS, new EndTimers());
         keys().entities()
-                .allDue(nextMicros, TIMERS_MAX)
+                .allDue(nextMicros, TIMERS_MAX * share)
                 .reversed()
                 .forEach(name -> queue.addFirst(TIMERS, new Timer(name)));
     }

@@ -45,6 +45,7 @@ public final class EntityMachine extends RowMachine
     private volatile List<OutboxItem> oldestFailures = List.of();
     private @Nullable GroupTables tables;
     private @Nullable KeyMarks marks;
+    private int share = 1;
 
     /// @param partBytes see [RowEffect#PART_BYTES]
     EntityMachine(
@@ -109,6 +110,7 @@ public final class EntityMachine extends RowMachine
         evaluator.reset();
         keys().entities().outbox().abandon();
         super.restore(index, in);
+        share(share);
         if (marks != null) {
             keys().restartMarks(marks);
             saveMarks(marks);
@@ -191,6 +193,16 @@ public final class EntityMachine extends RowMachine
     @Override
     public StateScan scan() {
         return tables == null ? super.scan() : tables.scan(super.scan());
+    }
+
+    /// See [EffectEvaluator#share].
+    void share(int groups) {
+        share = groups;
+        keys().changes().shareOfEntities(groups);
+        keys().entities().outbox().share(groups);
+        if (tables != null) {
+            tables.share(groups);
+        }
     }
 
     Keyspace keyspace() {

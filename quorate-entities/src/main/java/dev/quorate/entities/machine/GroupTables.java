@@ -24,6 +24,9 @@ public interface GroupTables extends RowObserver {
     /// A batch has ended, and the rows that were observed belong to entries up to this one.
     void applied(long index);
 
+    /// See [dev.quorate.effect.EffectEvaluator#share].
+    void share(int groups);
+
     /// A snapshot has replaced the rows.
     void restored();
 

@@ -81,7 +81,9 @@ final class MessageDispatcher {
     /// @param isDown whether [#PROBES_MAX] probes have failed
     private record Suspect(long sinceNanos, boolean isDown) {}
 
-    private record GroupPair(GroupId source, GroupId target) {}
+    /// @param part a group that does the work of several divides its senders among as many routes
+    ///   (rule G11)
+    private record GroupPair(GroupId source, GroupId target, int part) {}
 
     private static final class Route {
         final GroupPair groups;
@@ -145,8 +147,12 @@ final class MessageDispatcher {
                 port.cluster
                         .view()
                         .groupOf(KeySlot.vshardOfSlot(OutboxLayout.targetOf(ticket.name()).slot()));
+        int part =
+                KeySlot.vshardOfSlot(ticket.name().slot()).value()
+                        % port.zero.view().routing().shareOf(source);
         routes.computeIfAbsent(
-                        new GroupPair(source, target == null ? source : target.id()), Route::new)
+                        new GroupPair(source, target == null ? source : target.id(), part),
+                        Route::new)
                 .add(ticket);
     }
 

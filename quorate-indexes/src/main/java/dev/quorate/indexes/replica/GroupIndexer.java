@@ -43,6 +43,7 @@ final class GroupIndexer {
     private volatile long awaitedIndex = Long.MAX_VALUE;
     private volatile long committedPosition;
     private volatile long bytes;
+    private volatile int share = 1;
 
     // guarded by this
     private @Nullable MarkedRows offered;
@@ -166,6 +167,10 @@ final class GroupIndexer {
 
     long committedPosition() {
         return committedPosition;
+    }
+
+    void share(int groups) {
+        share = groups;
     }
 
     void durable(long index) {
@@ -327,8 +332,11 @@ final class GroupIndexer {
         if (isPaused) {
             return environment.pace().lagNanos();
         }
-        // a build leaves half of its thread's time to the writes
-        return current == null ? -1 : index.isBuilding() ? environment.nanos() - begunNanos : 0;
+        // a build leaves half of its thread's time to the writes, and less if it stands for several
+        // (rule G11)
+        return current == null
+                ? -1
+                : index.isBuilding() ? (environment.nanos() - begunNanos) / share : 0;
     }
 
     private void commitWhenDue(OpenIndex index) throws IOException {

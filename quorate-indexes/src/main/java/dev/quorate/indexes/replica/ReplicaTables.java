@@ -158,6 +158,13 @@ final class ReplicaTables implements GroupTables {
     }
 
     @Override
+    public void share(int groups) {
+        if (indexing != null) {
+            indexing.indexer().share(groups);
+        }
+    }
+
+    @Override
     public FrozenEntities view(FrozenEntities entities) {
         TablesView view = new TablesView(entities, host.tables, unfit, machine::count, this::pin);
         offerIfDue(1);

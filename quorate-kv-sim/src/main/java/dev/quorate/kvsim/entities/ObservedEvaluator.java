@@ -79,4 +79,9 @@ record ObservedEvaluator(EffectEvaluator target, Consumer<Outcome.Rejected> reje
     public boolean hasDetachedCalls() {
         return target.hasDetachedCalls();
     }
+
+    @Override
+    public void share(int groups) {
+        target.share(groups);
+    }
 }

@@ -39,6 +39,7 @@ import dev.quorate.node.Scheduler;
 import dev.quorate.node.TransactionClient;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.call.ServiceUpgrade;
+import dev.quorate.placement.Layout;
 import dev.quorate.query.LastWrites;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.SimCluster;
@@ -76,6 +77,9 @@ import org.jspecify.annotations.Nullable;
 /// Entities on a simulated cluster, with the production clients on each node. Callers are threads
 /// outside of the nodes, which run one at a time and outlive crashes.
 public final class SimEntities extends SimProgram {
+    /// Of so many seeds, one founds a compact cluster. No other variation has a factor of it.
+    private static final int COMPACT_ONE_IN = 7;
+
     private static final long RETRY_NANOS = 30_000_000;
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
@@ -291,9 +295,14 @@ public final class SimEntities extends SimProgram {
                                 Faults.fullDisks(random).withLossesMax(0),
                                 StoreScenario.drawFaults(random),
                                 StoreScenario.drawFaults(random)));
-
+        if (cluster.isOneIn(COMPACT_ONE_IN)) {
+            cluster.preferCompact();
+        }
         cluster.create(this, config, faults, seconds, build);
         awaitNodes();
+        if (Layout.isCompact(Objects.requireNonNull(cluster.view()))) {
+            count("compact foundings");
+        }
     }
 
     void startWithoutFaults(SimConfig config) {

@@ -237,6 +237,7 @@ public final class ProblemChecks {
                 /* relays= */ List.of(),
                 /* conflicts= */ List.of(),
                 /* whyYields= */ "",
-                /* whyHung= */ "");
+                /* whyHung= */ "",
+                /* loads= */ List.of());
     }
 }

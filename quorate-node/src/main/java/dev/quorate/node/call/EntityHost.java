@@ -40,6 +40,11 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
     interface Unopened {
         /// The factory for one run of a node, which closes it.
         EntityHost openFor(QuorateConfig config);
+
+        /// Whether the node hosts nothing beside entities.
+        default boolean hasOnlyEntities() {
+            return false;
+        }
     }
 
     /// A transaction's private copy of entities.

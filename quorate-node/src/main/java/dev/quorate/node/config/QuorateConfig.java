@@ -316,6 +316,12 @@ public record QuorateConfig(
                 .orElse(setting.defaultText());
     }
 
+    /// Whether no file, variable or flag sets this.
+    public boolean isDefault(SettingKey setting) {
+        return explained.stream()
+                .allMatch(one -> one.setting() != setting || one.origin().equals(Settings.DEFAULT));
+    }
+
     private static SlowLogSettings slowLog(Settings settings) {
         int length = settings.count(SettingKey.REDIS_SLOWLOG_LENGTH);
         if (length > SlowLogSettings.LENGTH_MAX) {

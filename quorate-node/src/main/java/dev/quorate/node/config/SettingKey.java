@@ -34,7 +34,8 @@ public enum SettingKey {
             "cluster.groups",
             SettingType.COUNT,
             "16",
-            "number of groups with which the first of cluster.founders founds the cluster"),
+            "number of groups with which the first of cluster.founders founds the cluster; if it is"
+                    + " not set, a cluster of entities begins with all vShards in one of them"),
     CLUSTER_REPLACE_AFTER(
             "cluster.replace-after",
             SettingType.DURATION,
@@ -120,7 +121,7 @@ public enum SettingKey {
             SettingType.COUNT,
             "100000",
             "log entries kept for a follower that does not respond; if it needs older ones, it gets"
-                    + " a snapshot"),
+                + " a snapshot. A compact cluster's group keeps as many as all groups together"),
     JOURNAL_SEGMENT(
             "journal.segment",
             SettingType.SIZE,

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /// The effective value of every setting, with its origin. Immutable.
 public final class Settings {
-    private static final String DEFAULT = "default";
+    static final String DEFAULT = "default";
     private static final long SMALL_DISK_BYTES = 512 << 20;
 
     private static final String VARIABLE_PREFIX = "QUORATE_";

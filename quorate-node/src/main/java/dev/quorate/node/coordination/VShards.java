@@ -1,5 +1,6 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Decision;
 import dev.quorate.metadata.DecisionLog;
@@ -15,6 +16,7 @@ import dev.quorate.node.identity.GroupZero;
 import dev.quorate.placement.ClusterLoad;
 import dev.quorate.placement.GroupMerges;
 import dev.quorate.placement.HotGroup;
+import dev.quorate.placement.Layout;
 import dev.quorate.placement.PlacementConstraints;
 import dev.quorate.placement.Rebalancer;
 import dev.quorate.placement.ReplicationFactor;
@@ -38,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 /// an [dev.quorate.node.UnknownException] if group 0 refuses or does not answer. Thread-safe.
 public final class VShards {
     private static final String BY_REQUEST = "an operator has requested it";
+
+    /// How long a caller waits for the next vShard of a spreading cluster.
+    private static final Duration STALL = Duration.ofMinutes(10);
 
     private final MetadataClient metadata;
 
@@ -109,6 +114,84 @@ public final class VShards {
         }
     }
 
+    /// Whether the cluster keeps all vShards in one group, or is moving them there.
+    public boolean isCompact() {
+        return Layout.isCompact(metadata.view());
+    }
+
+    /// Starts to give all groups equally many vShards; [#moves] has the progress.
+    ///
+    /// @throws IllegalArgumentException if they cannot move now, or must stay where they are
+    public void spread() {
+        MetadataView view = metadata.current();
+        requireNone(Layout.whyNotSpread(view));
+        metadata.commit(Layout.spreading(view, BY_REQUEST));
+    }
+
+    /// Starts to move all vShards to one group; [#moves] has the progress. The cluster spreads
+    /// again by itself when it gets too large.
+    ///
+    /// @param load from [dev.quorate.node.Quorate#load]
+    /// @throws IllegalArgumentException if they cannot move now, or must stay where they are
+    public void compact(ClusterLoad load) {
+        MetadataView view = metadata.current();
+        requireNone(Layout.whyNotCompact(view, load));
+        metadata.commit(Layout.compacting(view, BY_REQUEST));
+    }
+
+    private void requireNone(String obstacle) {
+        String why = whyNotMovable.get();
+        if (!why.isEmpty() || !obstacle.isEmpty()) {
+            throw new IllegalArgumentException(
+                    why.isEmpty() ? obstacle : "The vShards cannot move: " + why + ".");
+        }
+    }
+
+    /// Spreads a compact cluster, and waits until its vShards have arrived (rule G9).
+    ///
+    /// @param cause for the log of decisions
+    /// @hidden
+    public void endCompactness(String cause) {
+        if (Layout.isCompact(metadata.current())) {
+            awaitMoves();
+            MetadataView view = metadata.current();
+            if (Layout.isCompact(view)) {
+                requireNone(Layout.whyNotSpread(view));
+                metadata.commit(Layout.spreading(view, cause));
+            }
+            awaitMoves();
+        }
+    }
+
+    private void awaitMoves() {
+        String why = "";
+        try {
+            for (MetadataView view = metadata.current();
+                    why.isEmpty() && Layout.isMoving(view);
+                    view = metadata.view()) {
+                VShardMoves before = view.vshardMoves();
+                why =
+                        metadata.await(
+                                        next -> !next.vshardMoves().equals(before),
+                                        System.nanoTime() + STALL.toNanos())
+                                ? ""
+                                : "none has arrived for ten minutes";
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            why = "the thread was interrupted";
+        }
+        if (!why.isEmpty()) {
+            throw new RejectedException(
+                    new Outcome.Rejected(
+                            Outcome.Code.CHANGE_UNDER_WAY,
+                            Outcome.Retry.LATER,
+                            /* leader= */ null,
+                            "the vShards of the compact cluster must be spread first, and %s: try again when `quorate groups` shows no moves"
+                                    .formatted(why)));
+        }
+    }
+
     /// The moves of vShards that would even the load of the groups, for a load from
     /// [dev.quorate.node.Quorate#load].
     public List<Rebalancer.Shift> plan(ClusterLoad load) {
@@ -172,7 +255,8 @@ public final class VShards {
     }
 
     /// Changes these conditions. The replicas move until their nodes satisfy them; as long as too
-    /// few nodes do, some stay on others.
+    /// few nodes do, some stay on others. Before one group gets conditions, a compact cluster is
+    /// spread, which this call waits for.
     ///
     /// @param group null for all groups; the conditions of a single one apply in addition
     /// @param conditions such as `zone=a,b disk!=slow node!=4`, see [PlacementConstraints]; empty
@@ -186,6 +270,9 @@ public final class VShards {
                             + " first.");
         }
         new PlacementConstraints(view).verify(group, conditions);
+        if (group != null && !conditions.isBlank()) {
+            endCompactness("an operator has constrained " + group);
+        }
         metadata.commit(
                 new MetadataEntry.SetClusterSetting(
                         PlacementConstraints.setting(group), conditions));
@@ -248,13 +335,17 @@ public final class VShards {
         return merges;
     }
 
-    /// Splits a group: creates a new one, and starts to move every second vShard there.
+    /// Splits a group: creates a new one, and starts to move every second vShard there. A compact
+    /// cluster is spread first, which this call waits for.
     ///
     /// @return the new group
     /// @throws IllegalArgumentException if the group has fewer than two vShards that stay, or if
     ///   they cannot move
     public GroupId split(GroupId group) {
         requireMovable(group, "split");
+        if (metadata.current().routing().group(group) != null) {
+            endCompactness("an operator has split " + group);
+        }
         return create(group, view -> everySecond(group, view), BY_REQUEST);
     }
 

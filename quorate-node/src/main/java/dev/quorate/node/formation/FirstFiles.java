@@ -5,6 +5,7 @@ import dev.quorate.enrolment.InquiryReply;
 import dev.quorate.metadata.CaCertificate;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataCodec;
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.FoundingTicket;
@@ -73,13 +74,15 @@ final class FirstFiles {
     }
 
     /// Creates a cluster with this node as its first founder.
-    ClusterId found(Formation.FoundCluster founding, int groups, KeyPair keys) throws IOException {
+    ClusterId found(Formation.FoundCluster founding, int groups, boolean isCompact, KeyPair keys)
+            throws IOException {
         SecureRandom random = new SecureRandom();
         ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
         ClusterCa authority = ClusterCa.create(cluster);
         CaCertificate root = CaCertificate.of(ClusterCa.der(authority.root()));
         List<NodeInfo> nodes = founding.nodes();
         NodeInfo self = nodes.getFirst();
+        MetadataEntry.Batch entry = founding.entry(cluster, groups, root);
         FoundingTicket ticket =
                 new FoundingTicket(
                         cluster,
@@ -90,7 +93,7 @@ final class FirstFiles {
                                 .map(one ->
                                         new KnownPeer(one.id(), one.spkiPin(), one.linksAddress()))
                                 .toList(),
-                        MetadataCodec.encode(founding.entry(cluster, groups, root)));
+                        MetadataCodec.encode(isCompact ? Founding.compact(entry, nodes) : entry));
         save(authority.newIdentity(self.id(), keys, ClusterCa.LEAF_VALIDITY), authority, ticket);
         return cluster;
     }

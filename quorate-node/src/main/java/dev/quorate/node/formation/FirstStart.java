@@ -49,6 +49,7 @@ public final class FirstStart {
     private final FounderCalls calls;
     private final NodeDirectory directory;
     private final FirstFiles files;
+    private final boolean isCompact;
     private final Semaphore news = new Semaphore(0);
     private volatile boolean isCancelled;
 
@@ -58,8 +59,14 @@ public final class FirstStart {
     private String logged = "";
     private long loggedNanos;
 
-    /// Reads and writes nothing.
+    /// Reads and writes nothing. A cluster that this node founds is spread.
     public FirstStart(QuorateConfig config) {
+        this(config, /* isCompact= */ false);
+    }
+
+    /// @param isCompact whether a cluster that this node founds should be compact
+    public FirstStart(QuorateConfig config, boolean isCompact) {
+        this.isCompact = isCompact;
         this.config = config;
         settings = config.formation();
         calls = new FounderCalls(config);
@@ -210,7 +217,7 @@ public final class FirstStart {
                 return true;
             }
             case Formation.FoundCluster founding -> {
-                ClusterId cluster = files.found(founding, settings.groups(), keys);
+                ClusterId cluster = files.found(founding, settings.groups(), isCompact, keys);
                 LOG.info("Founded cluster {} with {}", cluster, settings.founders());
             }
             case Formation.Enter(InquiryReply.Admitted admission) -> {

@@ -7,6 +7,7 @@ import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.node.health.Problem.Kind;
+import dev.quorate.placement.Layout;
 import dev.quorate.placement.Placement;
 import dev.quorate.placement.ReplicationFactor;
 import dev.quorate.types.GroupId;
@@ -29,6 +30,7 @@ final class GroupProblems {
 
     private static final long STALL_MILLIS = 10_000;
     private static final long MOVE_MILLIS = 600_000;
+    private static final long BUSY_MILLIS = 180_000;
     private static final String REPAIR_STUCK = "Solve the other problems of the missing nodes.";
 
     private final Evidence evidence;
@@ -64,6 +66,7 @@ final class GroupProblems {
             GroupId id = group.id();
             rules.judgeVoters(group);
             rules.judgeMoves(id);
+            rules.judgeLane(id);
             List<Mismatch> found = checks.record(id).mismatches();
             if (!found.isEmpty()) {
                 all.add(
@@ -284,6 +287,24 @@ final class GroupProblems {
                                 "Check the disks and links of the group's nodes, and `quorate"
                                         + " slowlog` for a long command."));
             }
+        }
+    }
+
+    /// Load gives only advice, because spreading makes transactions more costly (rule G10).
+    private void judgeLane(GroupId id) {
+        long busy = evidence.millisOf(Symptoms.Kind.LANE_BUSY, id.value());
+        if (busy >= BUSY_MILLIS) {
+            add(
+                    id,
+                    busy,
+                    new Finding(
+                            Kind.GROUP_SATURATED,
+                            false,
+                            false,
+                            "which has all vShards, handlers and writes have used over %d %% of the thread's time for %d minutes"
+                                    .formatted(Layout.BUSY_MICROS / 10_000, busy / 60_000),
+                            "Make slow handlers faster, or use more CPUs with `quorate rebalance"
+                                + " spread`. Transactions then cost about four times as much."));
         }
     }
 

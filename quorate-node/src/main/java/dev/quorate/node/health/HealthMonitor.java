@@ -130,7 +130,7 @@ public final class HealthMonitor {
         try {
             NodeSample sample = samples.get();
             boolean isSuspect =
-                    !Probes.leaderless(observe(sample, host.jobs())).isEmpty()
+                    !Probes.leaderless(cluster.view(), observe(sample, host.jobs())).isEmpty()
                             || Probes.diskHangs(sample.replicas())
                             || cluster.view().groupOfVShard().isEmpty();
             if (!isSuspect || !sample.whyYields().isEmpty()) {
@@ -275,7 +275,7 @@ public final class HealthMonitor {
         if (!own.isEmpty()) {
             return own;
         }
-        List<GroupId> leaderless = Probes.leaderless(observe(sample, host.jobs()));
+        List<GroupId> leaderless = Probes.leaderless(cluster.view(), observe(sample, host.jobs()));
         return leaderless.isEmpty() ? "" : Probes.whyCutOff(leaderless, problems().reports());
     }
 

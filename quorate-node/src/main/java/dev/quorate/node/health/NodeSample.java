@@ -2,6 +2,7 @@ package dev.quorate.node.health;
 
 import dev.quorate.enrolment.IdentityConflicts;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.placement.NodeLoad;
 import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.types.NodeId;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.List;
 /// @param certificates of the links and the CA
 /// @param whyYields see [IdentityConflicts#whyYields]
 /// @param whyHung where the reactor hangs; empty if it runs
+/// @param loads of the last seconds
 public record NodeSample(
         MetadataView metadata,
         String state,
@@ -23,4 +25,5 @@ public record NodeSample(
         List<HealthReport.RelayedPeer> relays,
         List<IdentityConflicts.Conflict> conflicts,
         String whyYields,
-        String whyHung) {}
+        String whyHung,
+        List<NodeLoad.Group> loads) {}

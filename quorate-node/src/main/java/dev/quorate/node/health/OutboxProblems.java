@@ -5,6 +5,7 @@ import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.metadata.TaskPause;
+import dev.quorate.placement.Layout;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.PrintableText;
 import java.time.temporal.ChronoUnit;
@@ -33,7 +34,7 @@ final class OutboxProblems {
                     .forEach(one -> failing.merge(one.oldest().type(), one, OutboxProblems::merge));
             hasTasks |= own.backlog().stream().anyMatch(OutboxReport.Backlog::hasTasks);
             if (own.delayMicros() > DELAY_MICROS_MAX && pause.isEmpty()) {
-                all.add(delayed(report.id(), own));
+                all.add(delayed(report.id(), own, Layout.isCompact(evidence.metadata())));
             }
         }
         failing.values().forEach(one -> all.add(failing(one)));
@@ -84,12 +85,16 @@ final class OutboxProblems {
                                 .formatted(oldest.type()));
     }
 
-    private static Problem delayed(NodeId node, OutboxReport report) {
+    private static Problem delayed(NodeId node, OutboxReport report, boolean isCompact) {
         return Problem.Kind.OUTBOX_DELAYED.warning(
                 node,
                 "Node %d is more than %d seconds behind with %s."
                         .formatted(node.value(), DELAY_MICROS_MAX / 1_000_000, report.delayed()),
                 "`quorate outbox` shows the backlog. Register the same tasks on every node,"
-                        + " correct those that hang, and raise the concurrency of slow ones.");
+                        + " correct those that hang, and raise the concurrency of slow ones."
+                        + (isCompact
+                                ? " This node runs all tasks, because the cluster is compact: after"
+                                        + " `quorate rebalance spread`, each node runs its part."
+                                : ""));
     }
 }

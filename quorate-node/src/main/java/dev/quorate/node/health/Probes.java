@@ -59,12 +59,14 @@ final class Probes {
                 : "this node has not caught up in " + Evidence.names(behind) + " since its start";
     }
 
-    /// The groups of which a node has reached no leader for longer than an election takes.
-    static List<GroupId> leaderless(List<Symptoms.Lasting> symptoms) {
+    /// The groups in use of which a node has reached no leader for longer than an election takes.
+    static List<GroupId> leaderless(ClusterView view, List<Symptoms.Lasting> symptoms) {
         return symptoms.stream()
                 .filter(one -> one.symptom().kind() == Symptoms.Kind.LEADERLESS)
                 .filter(one -> one.millis() >= LEADERLESS_MILLIS)
                 .map(one -> new GroupId(one.symptom().subject()))
+                .filter(group ->
+                        group.equals(GroupId.METADATA) || view.groupOfVShard().contains(group))
                 .toList();
     }
 
@@ -107,7 +109,7 @@ final class Probes {
                     ? ""
                     : whyCatchingUp(view, own.replicas());
         }
-        List<GroupId> leaderless = leaderless(own.symptoms());
+        List<GroupId> leaderless = leaderless(view, own.symptoms());
         // the larger side of a partition keeps its clients, even if it has lost some groups
         boolean isMinority =
                 !reachesMajority(

@@ -64,7 +64,8 @@ public record Problem(
         TASKS_PAUSED,
         INDEX_BUILDING,
         INDEX_FAILED,
-        VALUES_UNFIT;
+        VALUES_UNFIT,
+        GROUP_SATURATED;
 
         /// Such as `node-down`.
         public String label() {

@@ -7,6 +7,8 @@ import dev.quorate.metadata.MigrationStateTable;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.node.ClusterView;
+import dev.quorate.placement.Layout;
+import dev.quorate.placement.NodeLoad;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -39,7 +41,10 @@ public final class Symptoms {
         /// An incomplete restore (0).
         RESTORE,
         /// The node's last backup has failed (0).
-        BACKUP_FAILED
+        BACKUP_FAILED,
+
+        /// The lane of a compact cluster's group hardly rests (group).
+        LANE_BUSY
     }
 
     /// One symptom.
@@ -79,6 +84,12 @@ public final class Symptoms {
                 all.add(new Symptom(Kind.STOPPED, replica.group(), 0));
             } else if (replica.appliedIndex() < replica.lastIndex()) {
                 all.add(new Symptom(Kind.UNAPPLIED, replica.group(), replica.appliedIndex()));
+            }
+        }
+        for (NodeLoad.Group load : sample.loads()) {
+            if (load.processorMicros() >= Layout.BUSY_MICROS
+                    && Layout.isCompact(sample.metadata())) {
+                all.add(new Symptom(Kind.LANE_BUSY, load.group().value(), 0));
             }
         }
         if (!sample.troubles().isEmpty()) {

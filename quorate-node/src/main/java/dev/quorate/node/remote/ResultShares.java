@@ -149,6 +149,7 @@ final class ResultShares {
                 next.key.hasRequestId()
                         ? limits.bytes()
                         : limits.bytes() / ResultBudget.SESSION_SHARE;
+        int share = next.group == null ? 1 : now.routing().shareOf(next.group);
         long ownBytes = account.usage.bytesLike(next);
         int ownCount = account.usage.countLike(next);
         boolean hasBytes =
@@ -157,7 +158,8 @@ final class ResultShares {
                                 < part * budget / Math.min(replicas, nodes);
         boolean hasCount =
                 ownCount < BYTES_MIN / SessionTable.ROW_BYTES
-                        || ownCount + all.countLike(next) < part * limits.perGroup() / nodes;
+                        || ownCount + all.countLike(next)
+                                < part * limits.perGroup() * share / nodes;
         if (!hasBytes || !hasCount) {
             throw new RemoteError(
                     RemoteError.Code.TRYAGAIN,

@@ -38,6 +38,7 @@ public final class LoadMeter {
     private final AtomicLongArray sizes = new AtomicLongArray(VShardId.COUNT);
     private final Totals writes = new Totals();
     private final Totals reads = new Totals();
+    private volatile List<NodeLoad.Group> lastGroups = List.of();
     private long sinceNanos;
     private long reports;
     private long metadataTerm;
@@ -63,6 +64,11 @@ public final class LoadMeter {
     /// The vShards whose requests fail.
     public RefusedShards refused() {
         return refused;
+    }
+
+    /// The groups of the last report.
+    public List<NodeLoad.Group> lastGroups() {
+        return lastGroups;
     }
 
     /// Counts an answered request.
@@ -168,6 +174,7 @@ public final class LoadMeter {
                             all == null ? 0 : p95Micros(all)));
         });
         workedBefore = worked;
+        lastGroups = List.copyOf(groups);
         long forceMicros = meanMicros(forcesBefore, forces);
         forcesBefore = forces;
         return new NodeLoad(vshards, groups, forceMicros);

@@ -132,6 +132,15 @@ class ProblemRulesTest {
     }
 
     @Test
+    void aBusyLaneIsReportedAfterMinutes() {
+        first.sees(Symptoms.Kind.LANE_BUSY, 1, 179);
+        assertThat(problems()).isEmpty();
+        second.sees(Symptoms.Kind.LANE_BUSY, 1, 240);
+        assertThat(only(Kind.GROUP_SATURATED).sentence()).contains("g1", "80 %", "4 minutes");
+        assertThat(only(Kind.GROUP_SATURATED).remedy()).contains("`quorate rebalance spread`");
+    }
+
+    @Test
     void aLowReplicationFactorIsReportedUntilItIsRaisedOrConfirmed() {
         set(ClusterSettings.REPLICATION_FACTOR, "1");
         assertThat(only(Kind.REPLICAS_MISSING).remedy())

@@ -38,6 +38,7 @@ public final class KeyChanges {
     private KeyHistory entityHistory;
     private Recent entities;
     private boolean hasEntities;
+    private int share = 1;
     private Function<Bytes, List<KeyEvent>> cause = _ -> List.of(KeyEvent.EXPIRED);
     private long index;
     private long stampMicros;
@@ -110,6 +111,7 @@ public final class KeyChanges {
         changes = new Recent(history.recent(), Integer.MAX_VALUE);
         events = new Recent(new ChangeHistory(appliedIndex, burstBytesMax), BYTES_MAX);
         entityHistory = new KeyHistory(appliedIndex, ChangeHistory.BYTES_MAX);
+        entityHistory.share(share);
         entities = new Recent(entityHistory.recent(), Integer.MAX_VALUE);
         lost = new LostChannels(appliedIndex);
         messages =
@@ -185,6 +187,12 @@ public final class KeyChanges {
     /// Lets moves carry the events of entities.
     public void includeEntities() {
         hasEntities = true;
+    }
+
+    /// See [KeyHistory#share].
+    public void shareOfEntities(int groups) {
+        share = groups;
+        entityHistory.share(groups);
     }
 
     /// The written events of entities.

@@ -30,11 +30,13 @@ public final class OutboxIndex {
     private final Map<String, TimerIndex> attempts = new TreeMap<>();
     private final Map<String, Taken> taken = new HashMap<>();
 
+    private int groups = 1;
+
     private record Share(int tickets, long bytes) {
         static final Share NONE = new Share(0, 0);
     }
 
-    private static final class Taken {
+    private final class Taken {
         final Map<EntityName, Ticket> tickets = new HashMap<>();
         final Map<Integer, Share> bySlot = new HashMap<>();
         long bytes;
@@ -51,12 +53,12 @@ public final class OutboxIndex {
 
         boolean admits(int slot) {
             Share own = bySlot.getOrDefault(slot, Share.NONE);
-            return (tickets.size() < COMMON_TICKETS && bytes < COMMON_BYTES)
+            return (tickets.size() < COMMON_TICKETS * groups && bytes < COMMON_BYTES * groups)
                     || (own.tickets < SHARE_TICKETS && own.bytes < SHARE_BYTES);
         }
 
         boolean hasRoom() {
-            return tickets.size() < TICKETS_MAX && bytes < TICKET_BYTES_MAX;
+            return tickets.size() < TICKETS_MAX * groups && bytes < TICKET_BYTES_MAX * groups;
         }
     }
 
@@ -94,6 +96,11 @@ public final class OutboxIndex {
     OutboxIndex(RowSource stored, Rows rows) {
         this.stored = stored;
         this.rows = rows;
+    }
+
+    /// The group does the work of so many, and gets that multiple of tickets (rule G11).
+    public void share(int count) {
+        groups = count;
     }
 
     /// Reads the stored rows of these types again.

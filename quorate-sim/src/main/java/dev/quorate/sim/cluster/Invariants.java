@@ -325,6 +325,7 @@ public final class Invariants {
                     NodeEffect.Query _,
                     NodeEffect.Evaluate _,
                     NodeEffect.Resume _,
+                    NodeEffect.Share _,
                     NodeEffect.CopyShard _,
                     NodeEffect.Inspect _,
                     NodeEffect.Suspend _,

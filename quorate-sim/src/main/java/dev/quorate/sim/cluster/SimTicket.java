@@ -45,7 +45,9 @@ public record SimTicket(
                                                 world.application == null ? "" : "node:" + id)
                                         .withWire(versions))
                         .toList();
-        MetadataEntry batch = Founding.batch(cluster, nodes, config.groups(), config.replicas());
+        MetadataEntry.Batch spread =
+                Founding.batch(cluster, nodes, config.groups(), config.replicas());
+        MetadataEntry batch = world.prefersCompact ? Founding.compact(spread, nodes) : spread;
         return new SimTicket(
                 cluster,
                 batch,

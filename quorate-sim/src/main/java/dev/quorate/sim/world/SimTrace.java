@@ -232,6 +232,7 @@ public final class SimTrace {
             case NodeEffect.Transact _ -> 613;
             case NodeEffect.Evaluate(var _, var batch) -> 641 + batch.logMicros();
             case NodeEffect.Resume _ -> 647;
+            case NodeEffect.Share(var _, int groups) -> 653 + groups;
             case NodeEffect.KeepMetadata(var now) -> hashOf(now, 269);
             case NodeEffect.OfferMetadata(var now) -> hashOf(now, 271);
             case NodeEffect.RestoreMetadata(var _, var meta) -> meta.index() * 277;

@@ -41,6 +41,9 @@ public final class World {
     /// The build with which all nodes begin.
     public int firstBuild = NEW_BUILD;
 
+    /// Whether the founders prefer the compact layout.
+    public boolean prefersCompact;
+
     /// The application that runs beside each node's core; null for the simulator's own clients.
     public @Nullable SimApplication application;
 

@@ -59,6 +59,11 @@ export function groupState(cluster, group) {
 
 export const leaderOf = group => (group.leader === null ? tinted('bad', 'none') : nodeLink(group.leader));
 
+function spareNote(groups) {
+  const count = groups.filter(group => group.spare).length;
+  return count > 0 && note(`The cluster is compact: ${count} further groups stay empty until it is spread.`);
+}
+
 export const groupTable = (cluster, groups) => card('groups', 'Groups', table([
   ['Group', group => [groupLink(group.id), group.id === 0 && tinted('quiet wide', ' metadata')]],
   ['State', group => groupState(cluster, group)],
@@ -69,7 +74,8 @@ export const groupTable = (cluster, groups) => card('groups', 'Groups', table([
   ['Reads/s', group => number(group.load?.reads), 'wide'],
   ['p95', group => millis(group.load?.p95_micros || null), 'wide'],
   ['Size', group => bytes(group.load?.stored_bytes), 'wide'],
-], groups), note('Rates of groups are rounded up for each vShard, so they are too high at low load.'));
+], groups.filter(group => !group.spare)), spareNote(groups),
+note('Rates of groups are rounded up for each vShard, so they are too high at low load.'));
 
 /** The latest decisions that `accepts` selects, with their causes and the progress of moves. */
 export function decisionTable({decisions, moves}, accepts = () => true) {

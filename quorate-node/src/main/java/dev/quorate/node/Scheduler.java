@@ -59,4 +59,18 @@ public interface Scheduler {
     default void spawnPreemptible(Runnable operation) {
         spawn(operation);
     }
+
+    /// The CPU time that the calling thread has used; constant where it is not known.
+    ///
+    /// @hidden
+    default long cpuNanos() {
+        return 0;
+    }
+
+    /// The number of CPUs.
+    ///
+    /// @hidden
+    default int processors() {
+        return 2;
+    }
 }

@@ -59,6 +59,10 @@ final class RemoteTransactions {
                 }
             };
 
+    /// Procedures that only read hold no locks, and may wait for a change. So only their CPU time
+    /// limits them.
+    private static final long QUERY_COUNTED_NANOS = 100_000_000;
+
     private final ClientNode node;
     private final TransactionCalls calls;
     private final ResultShares shares;
@@ -69,6 +73,7 @@ final class RemoteTransactions {
     private final SenderWindows windows;
 
     private final Map<String, BodyProfile> profiles = new ConcurrentHashMap<>();
+    private final Map<String, ProcedureCost> costs = new ConcurrentHashMap<>();
     private final Supplier<Quorate> owner;
     private final Supplier<Map<String, Procedure>> procedures;
 
@@ -99,6 +104,7 @@ final class RemoteTransactions {
             Duration limit) {
         return inTurn(
                 id.id(),
+                "batch",
                 limit,
                 left ->
                         transact(
@@ -130,6 +136,7 @@ final class RemoteTransactions {
             case Procedure.Transacts(var keysOf, var code) ->
                     inTurn(
                             id,
+                            scope,
                             limit,
                             left -> {
                                 List<String> keys = keysOf.apply(message);
@@ -150,17 +157,35 @@ final class RemoteTransactions {
                                                                 : keys.getFirst()));
                             });
             case Procedure.Asks(var code) ->
-                    spawn(
-                            node.scheduler()::spawnPreemptible,
-                            () ->
-                                    CompletableFuture.completedFuture(
-                                            new RemoteData.Called(
-                                                    ask(
-                                                            name,
-                                                            procedure,
-                                                            () -> code.apply(owner.get(), message)),
-                                                    "")));
+                    query(
+                            id,
+                            scope,
+                            limit,
+                            () -> ask(name, procedure, () -> code.apply(owner.get(), message)));
         };
+    }
+
+    private CompletableFuture<RemoteData.Called> query(
+            WriteId id, String scope, Duration limit, Supplier<Bytes> body) {
+        ProcedureCost cost = costOf(scope);
+        return inWindow(
+                "queries of " + id.sender(),
+                () -> cost.limit(Integer.MAX_VALUE, QUERY_COUNTED_NANOS),
+                node.scheduler()::spawnPreemptible,
+                limit,
+                left -> {
+                    if (left.toNanos() <= 1) {
+                        throw new RemoteError(
+                                RemoteError.Code.TRYAGAIN,
+                                "earlier calls of this client have used up its deadline");
+                    }
+                    return CompletableFuture.completedFuture(
+                            new RemoteData.Called(cost.measure(body), ""));
+                });
+    }
+
+    private ProcedureCost costOf(String scope) {
+        return costs.computeIfAbsent(scope, _ -> new ProcedureCost(node.scheduler()));
     }
 
     private BodyProfile profileOf(String scope) {
@@ -192,6 +217,7 @@ final class RemoteTransactions {
                         ? new KeptResult.InMemory(
                                 identity.id().transactionKey(KeySlot.vshardOfSlot(home)), home)
                         : KeptResult.of(node, scope, key);
+        ProcedureCost cost = costOf(scope);
         Long digest = key == null ? null : identity.digest().getAsLong();
         Supplier<CompletableFuture<Bytes>> attempt =
                 () ->
@@ -202,7 +228,7 @@ final class RemoteTransactions {
                                 new TransactionCalls.Source(
                                         profileOf(scope), WriteId.idOf(identity.id().sender())),
                                 REPLIES,
-                                body,
+                                tx -> cost.measure(() -> body.apply(tx)),
                                 limit);
         CompletableFuture<Bytes> kept =
                 place instanceof KeptResult.InMemory memory
@@ -250,14 +276,41 @@ final class RemoteTransactions {
 
     /// @param start gets the time that is left
     private <T> CompletableFuture<T> inTurn(
-            WriteId id, Duration limit, Function<Duration, CompletableFuture<T>> start) {
+            WriteId id,
+            String scope,
+            Duration limit,
+            Function<Duration, CompletableFuture<T>> start) {
+        ProcedureCost cost = costOf(scope);
+        return inWindow(
+                id.sender(),
+                () -> cost.limit(SenderWindows.RUNNING_MAX, SenderWindows.COUNTED_NANOS),
+                starts,
+                limit,
+                start);
+    }
+
+    private <T> CompletableFuture<T> inWindow(
+            String sender,
+            Supplier<SenderWindows.Limit> room,
+            Executor threads,
+            Duration limit,
+            Function<Duration, CompletableFuture<T>> start) {
         long endNanos = node.scheduler().nanos() + limit.toNanos();
         CompletableFuture<T> result = new CompletableFuture<>();
         windows.submit(
-                id.sender(),
-                () -> {
-                    GivingUp.relay(spawn(starts, () -> start.apply(node.until(endNanos))), result);
-                    return result;
+                sender,
+                new SenderWindows.Work() {
+                    @Override
+                    public CompletableFuture<?> start() {
+                        GivingUp.relay(
+                                spawn(threads, () -> start.apply(node.until(endNanos))), result);
+                        return result;
+                    }
+
+                    @Override
+                    public SenderWindows.Limit limit() {
+                        return room.get();
+                    }
                 });
         return result;
     }

@@ -23,10 +23,18 @@ final class SenderWindows {
     private final Scheduler scheduler;
     private final Map<String, Window> bySender = new HashMap<>();
 
-    /// A transaction.
+    /// How many calls of a sender run at a time, without those that have run for so long.
+    record Limit(int running, long countedNanos) {}
+
+    /// A call.
     interface Work {
         /// Starts it without blocking.
         CompletableFuture<?> start();
+
+        /// What it must fit into; asked again while it waits.
+        default Limit limit() {
+            return new Limit(RUNNING_MAX, COUNTED_NANOS);
+        }
     }
 
     private static final class Window {
@@ -67,7 +75,9 @@ final class SenderWindows {
         if (!window.waiting.isEmpty() && !window.hasTimer) {
             window.hasTimer = true;
             scheduler.after(
-                    window.running.firstEntry().getValue() + COUNTED_NANOS - nowNanos,
+                    window.running.firstEntry().getValue()
+                            + window.waiting.element().limit().countedNanos()
+                            - nowNanos,
                     () -> update(sender, later -> later.hasTimer = false));
         }
         if (window.running.isEmpty() && !window.hasTimer) {
@@ -77,10 +87,11 @@ final class SenderWindows {
     }
 
     private static boolean hasRoom(Window window, long nowNanos) {
-        if (window.running.size() == RUNNING_MAX
-                && nowNanos - window.running.firstEntry().getValue() >= COUNTED_NANOS) {
+        Limit limit = window.waiting.element().limit();
+        while (window.running.size() >= limit.running()
+                && nowNanos - window.running.firstEntry().getValue() >= limit.countedNanos()) {
             window.running.pollFirstEntry();
         }
-        return window.running.size() < RUNNING_MAX;
+        return window.running.size() < limit.running();
     }
 }

@@ -1,6 +1,8 @@
 package dev.quorate.node.runtime;
 
 import dev.quorate.node.Scheduler;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +16,11 @@ public enum SystemScheduler implements Scheduler {
     INSTANCE;
 
     private static final SecureRandom IDS = new SecureRandom();
+
+    /// Loaded at the first use, which most starts do not have.
+    private static final class Threads {
+        static final ThreadMXBean BEAN = ManagementFactory.getThreadMXBean();
+    }
 
     @Override
     public long nanos() {
@@ -38,6 +45,18 @@ public enum SystemScheduler implements Scheduler {
     @Override
     public void spawnPreemptible(Runnable operation) {
         Callbacks.PREEMPTIBLE.execute(operation);
+    }
+
+    @Override
+    public long cpuNanos() {
+        return Thread.currentThread().isVirtual() || !Threads.BEAN.isCurrentThreadCpuTimeSupported()
+                ? 0
+                : Threads.BEAN.getCurrentThreadCpuTime();
+    }
+
+    @Override
+    public int processors() {
+        return Runtime.getRuntime().availableProcessors();
     }
 
     @Override

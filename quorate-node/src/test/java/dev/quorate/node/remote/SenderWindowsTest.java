@@ -9,45 +9,52 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SenderWindowsTest {
     private final List<Runnable> timers = new ArrayList<>();
     private final List<CompletableFuture<Boolean>> started = new ArrayList<>();
     private long nowNanos;
-    private final SenderWindows windows =
-            new SenderWindows(
-                    new Scheduler() {
-                        @Override
-                        public long nanos() {
-                            return nowNanos;
-                        }
+    private long cpuNanos;
+    private final Scheduler scheduler =
+            new Scheduler() {
+                @Override
+                public long cpuNanos() {
+                    return cpuNanos;
+                }
 
-                        @Override
-                        public long wallMicros() {
-                            return 0;
-                        }
+                @Override
+                public long nanos() {
+                    return nowNanos;
+                }
 
-                        @Override
-                        public long randomId() {
-                            return 1;
-                        }
+                @Override
+                public long wallMicros() {
+                    return 0;
+                }
 
-                        @Override
-                        public void after(long delayNanos, Runnable action) {
-                            timers.add(action);
-                        }
+                @Override
+                public long randomId() {
+                    return 1;
+                }
 
-                        @Override
-                        public <T> T get(CompletableFuture<T> future, Duration limit) {
-                            return future.resultNow();
-                        }
+                @Override
+                public void after(long delayNanos, Runnable action) {
+                    timers.add(action);
+                }
 
-                        @Override
-                        public <T> T join(CompletableFuture<T> future) {
-                            return future.resultNow();
-                        }
-                    });
+                @Override
+                public <T> T get(CompletableFuture<T> future, Duration limit) {
+                    return future.resultNow();
+                }
+
+                @Override
+                public <T> T join(CompletableFuture<T> future) {
+                    return future.resultNow();
+                }
+            };
+    private final SenderWindows windows = new SenderWindows(scheduler);
 
     private void submit(String sender, int count) {
         for (int i = 0; i < count; i++) {
@@ -82,5 +89,32 @@ class SenderWindowsTest {
             assertThat(started).hasSize(windowsStarted * RUNNING_MAX);
         }
         assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void fewBodiesThatComputeRunAtATimeAndManyThatWait() {
+        ProcedureCost cost = new ProcedureCost(scheduler);
+        IntStream.range(0, 50).forEach(_ -> cost.measure(() -> cpuNanos += 15_000_000));
+        for (int i = 0; i < 2 * RUNNING_MAX; i++) {
+            windows.submit(
+                    "burst",
+                    new SenderWindows.Work() {
+                        @Override
+                        public CompletableFuture<?> start() {
+                            started.add(new CompletableFuture<>());
+                            return started.getLast();
+                        }
+
+                        @Override
+                        public SenderWindows.Limit limit() {
+                            return cost.limit(RUNNING_MAX, COUNTED_NANOS);
+                        }
+                    });
+        }
+        assertThat(started).hasSize(6);
+
+        IntStream.range(0, 50).forEach(_ -> cost.measure(() -> nowNanos += 1_000_000));
+        started.getFirst().complete(true);
+        assertThat(started).hasSize(RUNNING_MAX + 1);
     }
 }

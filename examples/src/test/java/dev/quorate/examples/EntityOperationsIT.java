@@ -19,6 +19,7 @@ import dev.quorate.node.EntityRef;
 import dev.quorate.node.EntitySet;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.call.ProgramShapes;
+import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.service.Services;
 import dev.quorate.service.Since;
@@ -99,6 +100,9 @@ class EntityOperationsIT {
             }
             command(0, node, admin, "check");
         }
+        // a node that a builder has configured has no such file
+        Path settings = survivor.resolve(QuorateConfig.FILE);
+        Path aside = Files.move(settings, directory.resolve("aside.toml"));
         quorate(
                 0,
                 "recover",
@@ -111,6 +115,7 @@ class EntityOperationsIT {
                 "--apply",
                 "--lost",
                 "2,3");
+        Files.move(aside, settings);
         try (Quorate node = Quorate.startSingle(survivor, Entities.of(BOOK))) {
             assertThat(node.entity(BOOK, "cash").ask(new Ledger.Total())).isEqualTo(7);
         }

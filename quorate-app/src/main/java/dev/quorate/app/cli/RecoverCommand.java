@@ -10,6 +10,7 @@ import dev.quorate.kv.machine.RowStorage;
 import dev.quorate.kv.machine.StoppedRows;
 import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.recovery.ClusterRecovery;
 import dev.quorate.node.recovery.StoppedMachines;
 import dev.quorate.storage.Disk.StorageFailure;
@@ -84,7 +85,10 @@ public final class RecoverCommand implements Callable<Integer> {
             List<Path> roots = new ArrayList<>();
             for (Path directory : directories) {
                 Path root = directory.toAbsolutePath().normalize();
-                ErrorMessages.requireNode(root);
+                // an embedded node may have all its settings in its program
+                if (new NodeDirectory(root).isBlank()) {
+                    ErrorMessages.requireNode(root);
+                }
                 requireOwner(root);
                 String refusal = "The node in " + root + " is running: stop it first.";
                 locks.push(DirectoryLock.take(root, "node.lock", refusal));

@@ -219,6 +219,9 @@ public final class Layout {
     /// Which change of the layout would help a cluster of entities, and why; empty for none (rule
     /// G10).
     public static String advice(MetadataView view, ClusterLoad load) {
+        if (!view.founded()) {
+            return "";
+        }
         Map<GroupId, Long> work = new HashMap<>();
         load.nodes()
                 .values()
@@ -228,6 +231,13 @@ public final class Layout {
                                         work.merge(one.group(), one.processorMicros(), Math::max)));
         long micros =
                 dataGroups(view).stream().mapToLong(group -> work.getOrDefault(group, 0L)).sum();
+        int outside = VShardId.COUNT - view.routing().sizeOf(largest(view));
+        if (isCompact(view) && outside > 0) {
+            return isMoving(view)
+                    ? ""
+                    : "%d vShards of this compact cluster are not in %s. `quorate rebalance compact` moves them there."
+                            .formatted(outside, largest(view));
+        }
         if (isCompact(view)) {
             return micros < BUSY_MICROS
                     ? ""

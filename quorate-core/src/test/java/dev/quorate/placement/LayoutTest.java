@@ -197,4 +197,13 @@ class LayoutTest {
         }
         assertThat(world.plan()).isEmpty();
     }
+
+    @Test
+    void thePlanNamesAChangeThatWasCutShort() {
+        carryOut(
+                new VShardMove.Prepare(
+                        new VShardId(1), FIRST, new GroupId(2), VShardMove.PAUSE_MICROS));
+        assertThat(Layout.advice(world.view(), load(0, 0)))
+                .contains("1 vShards", "rebalance compact");
+    }
 }

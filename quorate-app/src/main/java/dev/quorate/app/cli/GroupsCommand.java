@@ -151,6 +151,8 @@ public final class GroupsCommand implements Callable<Integer> {
     /// do that too, but without showing the progress.
     static void endCompactness(AdminOptions options, Duration timeout) {
         if (groups(options).hasCompactLayout()) {
+            options.errors().println("The cluster is compact, so its vShards are spread first.");
+            options.errors().flush();
             awaitMoves(options, timeout, GroupsCommand::moves);
             var _ =
                     options.first((client, endpoint) ->

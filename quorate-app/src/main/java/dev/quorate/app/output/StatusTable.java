@@ -41,18 +41,17 @@ public final class StatusTable {
         rows.add(List.of("NODE", "REACH", "LINK", "STATE", "LEADS", "REPLICAS", "REDIS", "LINKS"));
         for (NodeReport.Node node : report.nodes()) {
             long replicas =
-                    inUse(report).filter(group -> group.replicas().contains(node.id())).count();
-            long leads =
-                    inUse(report)
-                            .filter(group -> Objects.equals(group.leader(), node.id()))
+                    report.groups().stream()
+                            .filter(group -> group.replicas().contains(node.id()))
                             .count();
+
             rows.add(
                     List.of(
                             Long.toString(node.id()),
                             Objects.requireNonNullElse(node.reach(), "?"),
                             node.linkUp() ? "up" : "down",
                             node.state(),
-                            Long.toString(leads),
+                            Long.toString(report.ledBy(node.id())),
                             Long.toString(replicas),
                             node.client(),
                             node.links()));
@@ -97,7 +96,14 @@ public final class StatusTable {
             text.append(without > NAMED_MAX ? ", …)" : ")");
         }
         text.append('\n');
-        text.append(spareGroups(report.groups().size() - inUse(report).count()));
+        long spare = report.groups().size() - inUse(report).count();
+        inUse(report)
+                .filter(group -> spare > 0 && group.id() != 0 && group.leader() != null)
+                .forEach(group ->
+                        text.append(
+                                "group %d has vShards, and is led by node %d%n"
+                                        .formatted(group.id(), group.leader())));
+        text.append(spareGroups(spare));
         appendMembers(report, text);
     }
 

@@ -222,8 +222,10 @@ public final class LaneBursts {
         }
     }
 
-    /// Rule G1: senders take turns.
+    /// Rule G1: senders take turns. Rule G7: a delivery within a group is an effect.
     private void sendBehindABacklog() {
+        AtomicBoolean isEffect = new AtomicBoolean();
+        program.effectsOfSlots = _ -> isEffect.set(true);
         String neighbour = CrossSlotMix.tag(KeySlot.of(Bytes.utf8(TAG).toByteArray()) ^ 1);
         program.run(_ ->
                 program.callLeader(
@@ -240,6 +242,9 @@ public final class LaneBursts {
                             return true;
                         }));
         program.awaitOutboxes();
+        if (!isEffect.get()) {
+            throw cluster.unsafe("all deliveries within a group have taken locks");
+        }
     }
 
     /// Rule G1: the third of these calls begins with too little time, and must not fail for good.

@@ -140,9 +140,10 @@ final class QueryRunner {
     /// Refuses the waiting queries of a group whose machine was closed.
     void refuseWaiting(GroupId group, String why) {
         changed.remove(group);
-        for (Query query : remove(group)) {
-            refuse(query, Code.OVERLOADED, why);
-        }
+        List<Query> refused = new ArrayList<>(remove(group));
+        // a machine that is opened again may be behind them
+        repeating.removeIf(query -> query.group().equals(group) && refused.add(query));
+        refused.forEach(query -> refuse(query, Code.OVERLOADED, why));
         while (!deferred.isEmpty()) {
             refuse(deferred.remove().query(), Code.OVERLOADED, why);
         }

@@ -572,6 +572,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private void drop(Drop asked) {
         GroupId group = asked.group();
         OpenMachine open = machines.remove(group);
+        share = open == null ? share : 1; // the core tells a later replica its own
         if (open != null && !open.views().revoke()) {
             // it is opened again to be destroyed
             close(group, open);

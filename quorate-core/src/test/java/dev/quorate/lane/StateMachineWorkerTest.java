@@ -32,6 +32,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -126,6 +127,23 @@ class StateMachineWorkerTest {
                 .singleElement()
                 .satisfies(refused ->
                         assertThat(((NodeInput.QueryFailed) refused).requestId()).isEqualTo(7));
+    }
+
+    @Test
+    void manyWaitingQueriesLetOtherWorkPassAndNoneReachesAReopenedMachine() {
+        machine.answersFrom = 2;
+        process(1, new Open(G1), apply(1));
+        LongStream.rangeClosed(1, 1_000).forEach(id -> process(2, query(id, 10 * SECOND)));
+        queue.add(apply(2));
+        assertThat(worker.process(new Moment(SECOND / 2, 1), queue)).isZero();
+        long answered = posted.stream().filter(NodeInput.Answered.class::isInstance).count();
+        assertThat(answered).isBetween(1L, 999L);
+
+        process(SECOND / 2, new Open(G1));
+
+        assertThat(posted)
+                .filteredOn(NodeInput.QueryFailed.class::isInstance)
+                .hasSize(1_000 - (int) answered);
     }
 
     @Test

@@ -36,9 +36,9 @@ final class ProcedureCost {
         }
     }
 
-    /// @param runningMax the limit for bodies that compute little
-    /// @param countedNanos the time after which such a one is taken to wait
-    SenderWindows.Limit limit(int runningMax, long countedNanos) {
+    /// @param countedNanos the time after which a body that computes little is taken to wait
+    SenderWindows.Limit limit(long countedNanos) {
+        int runningMax = SenderWindows.RUNNING_MAX;
         long nanos = Math.max(1, meanNanos);
         return new SenderWindows.Limit(
                 Math.clamp(

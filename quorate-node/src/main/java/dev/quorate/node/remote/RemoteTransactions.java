@@ -59,8 +59,7 @@ final class RemoteTransactions {
                 }
             };
 
-    /// Procedures that only read hold no locks, and may wait for a change. So only their CPU time
-    /// limits them.
+    /// Procedures that only read may wait for a change, so they stop counting sooner.
     private static final long QUERY_COUNTED_NANOS = 100_000_000;
 
     private final ClientNode node;
@@ -170,7 +169,7 @@ final class RemoteTransactions {
         ProcedureCost cost = costOf(scope);
         return inWindow(
                 "queries of " + id.sender(),
-                () -> cost.limit(Integer.MAX_VALUE, QUERY_COUNTED_NANOS),
+                () -> cost.limit(QUERY_COUNTED_NANOS),
                 node.scheduler()::spawnPreemptible,
                 limit,
                 left -> {
@@ -282,11 +281,7 @@ final class RemoteTransactions {
             Function<Duration, CompletableFuture<T>> start) {
         ProcedureCost cost = costOf(scope);
         return inWindow(
-                id.sender(),
-                () -> cost.limit(SenderWindows.RUNNING_MAX, SenderWindows.COUNTED_NANOS),
-                starts,
-                limit,
-                start);
+                id.sender(), () -> cost.limit(SenderWindows.COUNTED_NANOS), starts, limit, start);
     }
 
     private <T> CompletableFuture<T> inWindow(

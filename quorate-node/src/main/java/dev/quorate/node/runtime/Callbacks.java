@@ -1,6 +1,7 @@
 package dev.quorate.node.runtime;
 
 import dev.quorate.boundary.UserCode;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -18,7 +19,7 @@ public final class Callbacks {
     /// Platform threads. Java does not preempt virtual ones, so one busy loop for each CPU would
     /// stop them all, and with them the node's timers and replies. Tasks beyond the limit get
     /// virtual threads, since those that run may wait for them.
-    static final Executor PREEMPTIBLE =
+    private static final Executor PLATFORM =
             new ThreadPoolExecutor(
                     0,
                     PREEMPTIBLE_MAX,
@@ -27,6 +28,14 @@ public final class Callbacks {
                     new SynchronousQueue<>(),
                     Thread.ofPlatform().name("quorate-body").daemon().factory(),
                     (task, _) -> VIRTUAL.execute(task));
+
+    /// The same, for only a few tasks that compute at a time.
+    static final ComputingThreads PREEMPTIBLE =
+            new ComputingThreads(
+                    2 * Math.max(2, Runtime.getRuntime().availableProcessors()),
+                    PLATFORM,
+                    CompletableFuture.delayedExecutor(500, TimeUnit.MICROSECONDS, VIRTUAL),
+                    SystemScheduler::cpuNanosOf);
 
     private Callbacks() {}
 

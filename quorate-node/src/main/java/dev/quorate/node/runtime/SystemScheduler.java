@@ -49,9 +49,13 @@ public enum SystemScheduler implements Scheduler {
 
     @Override
     public long cpuNanos() {
-        return Thread.currentThread().isVirtual() || !Threads.BEAN.isCurrentThreadCpuTimeSupported()
+        return cpuNanosOf(Thread.currentThread());
+    }
+
+    static long cpuNanosOf(Thread thread) {
+        return thread.isVirtual() || !Threads.BEAN.isThreadCpuTimeSupported()
                 ? 0
-                : Threads.BEAN.getCurrentThreadCpuTime();
+                : Threads.BEAN.getThreadCpuTime(thread.threadId());
     }
 
     @Override
@@ -68,11 +72,19 @@ public enum SystemScheduler implements Scheduler {
     @Override
     public <T> T get(CompletableFuture<T> future, Duration limit)
             throws InterruptedException, ExecutionException, TimeoutException {
-        return future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+        try {
+            return future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } finally {
+            Callbacks.PREEMPTIBLE.resume();
+        }
     }
 
     @Override
     public <T> T join(CompletableFuture<T> future) {
-        return future.join();
+        try {
+            return future.join();
+        } finally {
+            Callbacks.PREEMPTIBLE.resume();
+        }
     }
 }

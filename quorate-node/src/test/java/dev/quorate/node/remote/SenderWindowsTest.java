@@ -107,7 +107,7 @@ class SenderWindowsTest {
 
                         @Override
                         public SenderWindows.Limit limit() {
-                            return cost.limit(RUNNING_MAX, COUNTED_NANOS);
+                            return cost.limit(COUNTED_NANOS);
                         }
                     });
         }

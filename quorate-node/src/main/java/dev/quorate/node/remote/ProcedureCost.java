@@ -12,7 +12,7 @@ final class ProcedureCost {
     private static final long WORK_NANOS = 50_000_000;
 
     /// What a body is taken to need before one has ended.
-    private static final long FIRST_NANOS = 2_000_000;
+    private static final long FIRST_NANOS = 1_000_000;
 
     private final Scheduler scheduler;
     private final int processors;

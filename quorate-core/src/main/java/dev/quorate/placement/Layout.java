@@ -169,7 +169,7 @@ public final class Layout {
         return new MetadataEntry.Batch(entries);
     }
 
-    /// The entries with which the leader of group 0 ends compactness by itself (rule G9).
+    /// The entries with which the leader of group 0 spreads a compact cluster (rule G9).
     public static List<MetadataEntry> automatic(MetadataView view, ClusterLoad load) {
         if (!isCompact(view) || !obstacle(view).isEmpty() || Placement.isPaused(view)) {
             return List.of();

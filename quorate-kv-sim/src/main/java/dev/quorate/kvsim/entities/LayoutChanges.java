@@ -78,7 +78,7 @@ public final class LayoutChanges {
         clients.check(program);
     }
 
-    /// Rule G9: a compact cluster that must balance its load spreads by itself.
+    /// Rule G9: with `rebalance auto`, the leader of group 0 spreads a compact cluster.
     private void change() {
         boolean compacts = !Layout.isCompact(view());
         boolean isAutomatic = !compacts && program.random.nextBoolean();

@@ -129,7 +129,7 @@ public final class VShards {
     }
 
     /// Starts to move all vShards to one group; [#moves] has the progress. The cluster spreads
-    /// again by itself when it gets too large.
+    /// automatically when it gets too large.
     ///
     /// @param load from [dev.quorate.node.Quorate#load]
     /// @throws IllegalArgumentException if they cannot move now, or must stay where they are

@@ -7,6 +7,8 @@ import dev.quorate.types.SlotSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The slots that transactions hold in one group, for a [TransactionalStateMachine] with timers.
 /// Time stands still for a locked slot: its keys neither expire nor count for
@@ -15,9 +17,17 @@ public final class LockedSlots {
     /// First bytes of the name of a kept row that is a lock; its log index follows.
     public static final Bytes ROW_PREFIX = Bytes.wrap(new byte[] {5, 1});
 
-    // the slots of each lock by its log time, and all of them
-    private final TreeMap<Long, SlotSet> locks = new TreeMap<>();
-    private SlotSet all = SlotSet.NONE;
+    /// One range of the slots of a lock.
+    ///
+    /// @param end the slot after its last
+    private record Range(int end, long stampMicros, SlotSet slots) {}
+
+    // a step costs no more if thousands of other locks are held
+    private final TreeMap<Integer, Range> byFirstSlot = new TreeMap<>();
+    private final TreeSet<Long> stamps = new TreeSet<>();
+
+    /// Null after a change.
+    private @Nullable SlotSet all;
 
     /// Finds the locks among the rows that a machine keeps: when it is opened or restored.
     public LockedSlots(List<Remembered> kept) {
@@ -35,9 +45,13 @@ public final class LockedSlots {
     ///
     /// @param stampMicros of the command that contains it
     public void apply(TransactionStep step, long stampMicros) {
-        if (!step.unlocked().isEmpty()) {
-            locks.values().removeIf(step.unlocked()::intersects);
-            all = all.minus(step.unlocked());
+        int[] bounds = step.unlocked().bounds();
+        for (int i = 0; i < bounds.length; i += 2) {
+            for (var last = byFirstSlot.lowerEntry(bounds[i + 1]);
+                    last != null && last.getValue().end() > bounds[i];
+                    last = byFirstSlot.lowerEntry(bounds[i + 1])) {
+                unlock(last.getValue());
+            }
         }
         if (!step.locked().isEmpty()) {
             lock(step.locked(), stampMicros);
@@ -45,30 +59,48 @@ public final class LockedSlots {
     }
 
     private void lock(SlotSet slots, long stampMicros) {
-        locks.put(stampMicros, slots);
-        all = all.union(slots);
+        int[] bounds = slots.bounds();
+        for (int i = 0; i < bounds.length; i += 2) {
+            byFirstSlot.put(bounds[i], new Range(bounds[i + 1], stampMicros, slots));
+        }
+        stamps.add(stampMicros);
+        all = null;
+    }
+
+    private void unlock(Range any) {
+        int[] bounds = any.slots().bounds();
+        for (int i = 0; i < bounds.length; i += 2) {
+            byFirstSlot.remove(bounds[i]);
+        }
+        stamps.remove(any.stampMicros());
+        all = null;
     }
 
     /// All locked slots.
     public SlotSet slots() {
+        if (all == null) {
+            int[] bounds = new int[2 * byFirstSlot.size()];
+            int count = 0;
+            for (Map.Entry<Integer, Range> range : byFirstSlot.entrySet()) {
+                bounds[count++] = range.getKey();
+                bounds[count++] = range.getValue().end();
+            }
+            all = SlotSet.ofBounds(bounds);
+        }
         return all;
     }
 
     /// The log time at which a slot was locked; [Long#MAX_VALUE] if it is free.
     public long sinceMicros(int slot) {
-        if (all.contains(slot)) {
-            for (Map.Entry<Long, SlotSet> lock : locks.entrySet()) {
-                if (lock.getValue().contains(slot)) {
-                    return lock.getKey();
-                }
-            }
-        }
-        return Long.MAX_VALUE;
+        Map.Entry<Integer, Range> range = byFirstSlot.floorEntry(slot);
+        return range != null && slot < range.getValue().end()
+                ? range.getValue().stampMicros()
+                : Long.MAX_VALUE;
     }
 
     /// The log time of the oldest lock; [Long#MAX_VALUE] for none. Writes of this time or a later
     /// one may still arrive (rule R33).
     public long oldestMicros() {
-        return locks.isEmpty() ? Long.MAX_VALUE : locks.firstKey();
+        return stamps.isEmpty() ? Long.MAX_VALUE : stamps.first();
     }
 }

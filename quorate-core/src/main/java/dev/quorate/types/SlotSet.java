@@ -166,6 +166,24 @@ public final class SlotSet {
         return slots;
     }
 
+    /// The first slot of each range, and the one after its last, ascending.
+    ///
+    /// @hidden
+    public int[] bounds() {
+        return bounds.clone();
+    }
+
+    /// The set with such [#bounds]; ranges may touch.
+    ///
+    /// @hidden
+    public static SlotSet ofBounds(int[] bounds) {
+        Ranges ranges = new Ranges();
+        for (int i = 0; i < bounds.length; i += 2) {
+            ranges.add(bounds[i], bounds[i + 1]);
+        }
+        return ranges.finish();
+    }
+
     /// The vShards that have any of the slots, ascending.
     public List<VShardId> vshards() {
         List<VShardId> vshards = new ArrayList<>();

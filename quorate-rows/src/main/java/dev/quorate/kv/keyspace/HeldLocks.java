@@ -62,12 +62,12 @@ public final class HeldLocks {
 
     /// Whether a slot is locked whole.
     public boolean isLocked(int slot) {
-        return slots.slots().contains(slot);
+        return slots.sinceMicros(slot) != Long.MAX_VALUE;
     }
 
     /// The log time at which a key or its slot was locked; [Long#MAX_VALUE] if it is free.
     long sinceMicros(Bytes key) {
-        if (grants.isEmpty() && slots.slots().isEmpty()) {
+        if (grants.isEmpty() && slots.oldestMicros() == Long.MAX_VALUE) {
             return Long.MAX_VALUE;
         }
         int slot = KeySlot.of(key.toByteArray());

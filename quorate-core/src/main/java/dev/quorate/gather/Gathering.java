@@ -5,6 +5,7 @@ import dev.quorate.query.QueryFailure;
 import dev.quorate.query.Receipt;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class Gathering {
     private static final long PAUSE_NANOS_MIN = 2_000_000;
     private static final long PAUSE_NANOS_MAX = 200_000_000;
+
+    /// A smaller part of a group is not worth a view of its own.
+    private static final int PART_VSHARDS_MIN = 64;
+
     private static final Outcome.Rejected MOVING =
             QueryFailure.temporary(
                             Outcome.Code.CHANGE_UNDER_WAY, "they are moving to another group")
@@ -41,6 +46,12 @@ public final class Gathering {
 
         /// The nodes of a group's replicas, the preferred one first.
         List<NodeId> replicas(GroupId group);
+
+        /// Those of them among which the group's vShards are first divided, each as often as it has
+        /// threads (rule G11). Empty to ask the preferred one for all.
+        default List<NodeId> readers(GroupId group) {
+            return List.of();
+        }
     }
 
     /// What happens to the query.
@@ -217,7 +228,7 @@ public final class Gathering {
             }
         }
         boolean isRetry = requests > 0;
-        int asked = ask(byGroup(unasked));
+        int asked = ask(isRetry ? byGroup(unasked) : divide(byGroup(unasked)));
         retries += isRetry ? asked : 0;
         if (routes.owners().isEmpty()) {
             wakeAt(nowNanos + PAUSE_NANOS_MAX);
@@ -241,6 +252,34 @@ public final class Gathering {
         }
     }
 
+    /// Asks the readers of each group for a range of its vShards, and returns the other groups.
+    private SortedMap<GroupId, VShardSet> divide(SortedMap<GroupId, VShardSet> groups) {
+        SortedMap<GroupId, VShardSet> undivided = new TreeMap<>();
+        groups.forEach((group, vshards) -> {
+            int size = vshards.size();
+            List<NodeId> readers = size < 2 * PART_VSHARDS_MIN ? List.of() : routes.readers(group);
+            int parts = Math.min(readers.size(), size / PART_VSHARDS_MIN);
+            if (parts < 2) {
+                undivided.put(group, vshards);
+                return;
+            }
+            List<VShardId> all = vshards.toBitSet().stream().mapToObj(VShardId::new).toList();
+            for (int i = 0; i < parts; i++) {
+                VShardSet range =
+                        VShardSet.of(all.subList(i * size / parts, (i + 1) * size / parts));
+                send(readers.get(i), new TreeMap<>(Map.of(group, range)));
+            }
+        });
+        return undivided;
+    }
+
+    private void send(NodeId node, SortedMap<GroupId, VShardSet> groups) {
+        Effect.Ask ask = new Effect.Ask(requests++, node, groups);
+        inFlight.put(ask.request(), ask);
+        hedges.requested();
+        effects.add(ask);
+    }
+
     /// Sends one request to each chosen node, and returns their number.
     private int ask(SortedMap<GroupId, VShardSet> groups) {
         Map<NodeId, SortedMap<GroupId, VShardSet>> nodes = new TreeMap<>();
@@ -250,12 +289,7 @@ public final class Gathering {
                 nodes.computeIfAbsent(node, _ -> new TreeMap<>()).put(group, vshards);
             }
         });
-        nodes.forEach((node, parts) -> {
-            Effect.Ask ask = new Effect.Ask(requests++, node, parts);
-            inFlight.put(ask.request(), ask);
-            hedges.requested();
-            effects.add(ask);
-        });
+        nodes.forEach(this::send);
         return nodes.size();
     }
 

@@ -10,6 +10,7 @@ import dev.quorate.types.LogPosition;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -43,6 +44,43 @@ class GatheringTest {
                     hedges,
                     SECOND,
                     5 * SECOND);
+
+    /// Checks rule G11.
+    @Test
+    void aLargeGroupIsDividedAmongItsReadersAndAFailedPartGoesToThePreferredOne() {
+        Gathering divided =
+                new Gathering(
+                        VShardSet.of(VShardId.all()),
+                        new Gathering.Routes() {
+                            @Override
+                            public List<GroupId> owners() {
+                                return Collections.nCopies(VShardId.COUNT, G1);
+                            }
+
+                            @Override
+                            public List<NodeId> replicas(GroupId group) {
+                                return List.of(N1, N2);
+                            }
+
+                            @Override
+                            public List<NodeId> readers(GroupId group) {
+                                return List.of(N1, N2);
+                            }
+                        },
+                        hedges,
+                        SECOND,
+                        SECOND);
+        VShardSet lower = VShardSet.of(VShardId.all().subList(0, 512));
+        VShardSet upper = VShardSet.of(VShardId.all().subList(512, 1024));
+        assertThat(divided.step(0, new Gathering.Input.Wakeup()))
+                .containsExactly(ask(0, N1, lower), ask(1, N2, upper));
+        assertThat(
+                        divided.step(
+                                0,
+                                new Gathering.Input.Failed(
+                                        1, QueryFailure.lost("it is down").outcome())))
+                .containsExactly(new Gathering.Effect.Drop(1), ask(2, N1, upper));
+    }
 
     private static Gathering.Effect ask(int request, NodeId node, VShardSet vshards) {
         return new Gathering.Effect.Ask(request, node, new TreeMap<>(Map.of(G1, vshards)));

@@ -314,7 +314,7 @@ final class GroupIndexer {
         }
         // the reserve is for deleting data
         boolean isPaused = current != null && isDiskLow.getAsBoolean();
-        if (current != null && !isPaused && index.step(current)) {
+        if (current != null && !isPaused && index.step(current, share)) {
             release();
         }
         committedPosition = Math.max(committedPosition, index.commit(durableIndex));

@@ -47,6 +47,11 @@ final class IndexDisk implements IndexEnvironment {
     }
 
     @Override
+    public int threads() {
+        return threads.getCorePoolSize();
+    }
+
+    @Override
     public Directory open(GroupId group) throws IOException {
         return FSDirectory.open(pathOf(group));
     }

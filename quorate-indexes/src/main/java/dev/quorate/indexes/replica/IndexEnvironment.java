@@ -15,6 +15,11 @@ public interface IndexEnvironment {
     /// Runs a task on a thread that may block.
     void schedule(long delayNanos, Runnable task);
 
+    /// How many tasks run at a time.
+    default int threads() {
+        return 1;
+    }
+
     /// Opens the files of a group's indexes, and creates their directory.
     Directory open(GroupId group) throws IOException;
 

@@ -7,13 +7,15 @@ import dev.quorate.tables.store.VerifiedDirectory;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import java.io.IOException;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// thread uses it at a time.
 final class OpenIndex implements AutoCloseable {
     private static final long STEP_BYTES = 8 << 20;
+    private static final int PAGES_PER_THREAD = 4;
 
     /// Only a step's changes are buffered, so this bounds each thread and not each group.
     private static final double BUFFER_MIB =
@@ -46,12 +49,13 @@ final class OpenIndex implements AutoCloseable {
     private final Directory directory;
     private final IndexWriter writer;
     private final List<ColumnIndex> indexes;
+    private final IndexEnvironment environment;
     private final int stepRows;
     private final StoredRow.Unfit unfit;
     private final Map<String, IndexState.Progress> progress = new TreeMap<>();
 
     /// The fields of values that this program cannot decode, while the next one may.
-    private final Set<String> doubtful = new HashSet<>();
+    private final Set<String> doubtful = ConcurrentHashMap.newKeySet();
 
     private DirectoryReader reader;
     private long position;
@@ -66,8 +70,7 @@ final class OpenIndex implements AutoCloseable {
     private @Nullable IndexState prepared;
     private long preparedIndex;
 
-    private boolean isChanged;
-    private long stepBytes;
+    private volatile boolean isChanged;
 
     /// Verifies and opens the last commit, and drops the indexes that are not declared any more.
     OpenIndex(
@@ -77,6 +80,7 @@ final class OpenIndex implements AutoCloseable {
             UnfitValues unfitValues)
             throws IOException {
         this.indexes = indexes;
+        this.environment = environment;
         stepRows = environment.pace().stepRows();
         unfit =
                 (row, column, cause) -> {
@@ -143,8 +147,9 @@ final class OpenIndex implements AutoCloseable {
     /// Indexes some marked keys, and builds a part of an incomplete index.
     ///
     /// @param rows no older than those of the last step
+    /// @param share for how many groups this one has the vShards, and so the threads
     /// @return whether it has reached these rows
-    boolean step(MarkedRows rows) throws IOException {
+    boolean step(MarkedRows rows, int share) throws IOException {
         IndexState before = state();
         indexes.forEach(index -> progress.put(index.field(), before.of(index, rows.marks())));
         if (progress.values().stream().allMatch(one -> one.vshards() == 0 && one.after() == null)) {
@@ -153,7 +158,7 @@ final class OpenIndex implements AutoCloseable {
         readIndex = Math.max(readIndex, rows.frozen().status().index());
         IndexDocuments documents = new IndexDocuments(reader);
         followMarks(rows, documents);
-        build(rows, documents);
+        build(rows, documents, Math.min(share, environment.threads()));
         if (isChanged) {
             isChanged = false;
             reopen();
@@ -213,10 +218,28 @@ final class OpenIndex implements AutoCloseable {
         }
     }
 
+    private void build(MarkedRows rows, IndexDocuments documents, int threads) throws IOException {
+        List<SharedWork.Part> pages = new ArrayList<>();
+        try {
+            readPages(rows, documents, threads, pages);
+        } finally {
+            SharedWork.run(pages, threads, environment); // the progress already counts them
+        }
+        if (threads > 1 && !pages.isEmpty()) {
+            // each thread has filled a buffer of its own
+            SharedWork.run(
+                    Collections.nCopies(threads, writer::flushNextBuffer), threads, environment);
+        }
+    }
+
     /// The indexes of a table that are equally far share each page of rows.
-    private void build(MarkedRows rows, IndexDocuments documents) throws IOException {
-        stepBytes = 0;
-        for (int left = stepRows; left > 0 && stepBytes < STEP_BYTES && isBuilding(); ) {
+    private void readPages(
+            MarkedRows rows, IndexDocuments documents, int threads, List<SharedWork.Part> pages)
+            throws IOException {
+        long bytes = 0;
+        int pageRows = threads == 1 ? stepRows : Math.ceilDiv(stepRows, PAGES_PER_THREAD);
+        for (int left = threads * stepRows;
+                left > 0 && bytes < threads * STEP_BYTES && isBuilding(); ) {
             ColumnIndex first =
                     indexes.stream()
                             .filter(one -> !progressOf(one).isReady())
@@ -225,23 +248,18 @@ final class OpenIndex implements AutoCloseable {
             IndexState.Progress from = progressOf(first);
             StoredTable.Page page =
                     new StoredTable(first.table(), rows.frozen())
-                            .entities(from.vshards(), from.after(), left);
+                            .entities(from.vshards(), from.after(), Math.min(left, pageRows));
             int next =
                     page.last() == null
                             ? documents.nextUsed(from.vshards(), rows.frozen())
                             : from.vshards();
+            List<ColumnIndex> sharing = new ArrayList<>();
             for (ColumnIndex index : indexes) {
                 IndexState.Progress own = progressOf(index);
                 if (index.table().table().equals(first.table().table())
                         && own.vshards() == from.vshards()
                         && Objects.equals(own.after(), from.after())) {
-                    documents.compare(
-                            index,
-                            from.vshards(),
-                            from.after(),
-                            page,
-                            unfit,
-                            (key, value) -> update(index, key, value));
+                    sharing.add(index);
                     progress.put(
                             index.field(),
                             new IndexState.Progress(
@@ -251,8 +269,23 @@ final class OpenIndex implements AutoCloseable {
                                     own.rows() + page.rows().size()));
                 }
             }
+            pages.add(() -> compare(sharing, from, page));
             left -= page.rows().size();
-            stepBytes += page.rows().stream().mapToLong(StoredRow::bytes).sum();
+            bytes += page.rows().stream().mapToLong(StoredRow::bytes).sum();
+        }
+    }
+
+    private void compare(List<ColumnIndex> sharing, IndexState.Progress from, StoredTable.Page page)
+            throws IOException {
+        IndexDocuments documents = new IndexDocuments(reader);
+        for (ColumnIndex index : sharing) {
+            documents.compare(
+                    index,
+                    from.vshards(),
+                    from.after(),
+                    page,
+                    unfit,
+                    (key, value) -> update(index, key, value));
         }
     }
 

@@ -58,7 +58,14 @@ public final class SimQueryPorts implements QueryPorts.Peers, SpillFiles, WorkBu
         host =
                 process.node.startQueries(
                         new QueryPorts(
-                                limits, this::onLane, this::onThread, this, this, this, borrowers),
+                                limits,
+                                this::onLane,
+                                this::onThread,
+                                /* threadCount= */ 2,
+                                this,
+                                this,
+                                this,
+                                borrowers),
                         snapshots);
     }
 

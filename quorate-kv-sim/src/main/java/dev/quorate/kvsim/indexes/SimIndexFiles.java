@@ -73,6 +73,11 @@ final class SimIndexFiles {
             }
 
             @Override
+            public int threads() {
+                return 2;
+            }
+
+            @Override
             public Directory open(GroupId group) {
                 return new FilterDirectory(
                         disk.computeIfAbsent(group, _ -> new ByteBuffersDirectory())) {

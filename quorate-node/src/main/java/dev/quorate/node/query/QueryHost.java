@@ -38,6 +38,7 @@ public final class QueryHost {
     final QueryResources resources;
     final QueryCalls calls;
     final HedgePolicy hedges = new HedgePolicy();
+    final CompactReaders readers = new CompactReaders();
     final AtomicLong openViews = new AtomicLong();
     private final ViewTracker tracker;
     private final MetadataPort metadata;

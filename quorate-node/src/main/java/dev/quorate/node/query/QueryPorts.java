@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param lane runs short tasks one at a time, in order
 /// @param threads run operations
+/// @param threadCount how many of them run at a time
 /// @param borrowers the queries that wait for a view, by ticket; thread-safe
 public record QueryPorts(
         QueryLimits limits,
         Executor lane,
         Executor threads,
+        int threadCount,
         WorkBudget.Timer timer,
         SpillFiles files,
         Peers peers,

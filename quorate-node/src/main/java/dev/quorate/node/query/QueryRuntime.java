@@ -50,6 +50,7 @@ public final class QueryRuntime implements QueryPorts.Peers, AutoCloseable {
                                 settings.spillBytes()),
                         lane,
                         threads,
+                        settings.threads(),
                         threads,
                         new SpillDirectory(
                                 spills, (long) RESERVED_SEGMENTS * config.journal().segmentBytes()),

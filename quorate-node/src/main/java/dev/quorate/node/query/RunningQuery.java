@@ -127,6 +127,7 @@ public final class RunningQuery implements AutoCloseable {
                                 this,
                                 operation,
                                 /* keepsViews= */ false,
+                                /* mayDivide= */ true,
                                 options.level,
                                 deadlineNanos,
                                 result)
@@ -141,8 +142,26 @@ public final class RunningQuery implements AutoCloseable {
     /// The same, and the answers have the results of an operation unless that is null.
     public CompletableFuture<Scattered> open(
             ReadLevel level, long untilNanos, QueryRequest.@Nullable Named first) {
+        return open(level, untilNanos, first, /* mayDivide= */ true);
+    }
+
+    /// The same.
+    ///
+    /// @param mayDivide whether several replicas may read one group, each at its own time
+    public CompletableFuture<Scattered> open(
+            ReadLevel level,
+            long untilNanos,
+            QueryRequest.@Nullable Named first,
+            boolean mayDivide) {
         return start(result ->
-                new Scatter(this, first, /* keepsViews= */ true, level, untilNanos, result)
+                new Scatter(
+                                this,
+                                first,
+                                /* keepsViews= */ true,
+                                mayDivide,
+                                level,
+                                untilNanos,
+                                result)
                         .start());
     }
 

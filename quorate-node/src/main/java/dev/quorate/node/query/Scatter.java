@@ -6,6 +6,7 @@ import dev.quorate.gather.Gathering;
 import dev.quorate.gather.QueryReply;
 import dev.quorate.gather.QueryRequest;
 import dev.quorate.node.ClusterView;
+import dev.quorate.placement.Layout;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.query.Receipt;
 import dev.quorate.types.GroupId;
@@ -31,6 +32,7 @@ final class Scatter implements Gathering.Routes {
     private final QueryHost host;
     private final QueryRequest.@Nullable Named operation;
     private final boolean keepsViews;
+    private final boolean divides;
     private final CompletableFuture<RunningQuery.Scattered> result;
     private final ReadLevel askedLevel;
     private final Gathering gathering;
@@ -43,6 +45,7 @@ final class Scatter implements Gathering.Routes {
             RunningQuery query,
             QueryRequest.@Nullable Named operation,
             boolean keepsViews,
+            boolean mayDivide,
             ReadLevel level,
             long deadlineNanos,
             CompletableFuture<RunningQuery.Scattered> result) {
@@ -52,6 +55,7 @@ final class Scatter implements Gathering.Routes {
         this.keepsViews = keepsViews;
         this.result = result;
         host = query.host;
+        divides = mayDivide && query.options.snapshot == null && Layout.isCompact(host.metadata());
         long nowNanos = host.scheduler().nanos();
         long delayNanos =
                 !keepsViews
@@ -90,14 +94,30 @@ final class Scatter implements Gathering.Routes {
         if (group == null) {
             return List.of();
         }
-        boolean prefersSelf =
-                level() instanceof ReadLevel.Local || level() instanceof ReadLevel.Bounded;
+        boolean prefersSelf = prefersSelf();
         List<NodeId> nodes = new ArrayList<>(group.replicas());
         nodes.sort(
                 Comparator.comparing((NodeId node) -> !(prefersSelf && node.equals(view.self())))
                         .thenComparing(node -> !node.equals(group.leader()))
                         .thenComparing(node -> !node.equals(view.self())));
         return nodes;
+    }
+
+    private boolean prefersSelf() {
+        return level() instanceof ReadLevel.Local || level() instanceof ReadLevel.Bounded;
+    }
+
+    /// A job has one partition on each node, whose rounds use one thread.
+    @Override
+    public List<NodeId> readers(GroupId id) {
+        if (!divides) {
+            return List.of();
+        }
+        return host.readers.among(
+                replicas(id).stream().limit(prefersSelf() ? 1 : Long.MAX_VALUE).toList(),
+                host.view(),
+                keepsViews ? 1 : host.ports.threadCount(),
+                host.scheduler().nanos());
     }
 
     private long snapshotViews() {
@@ -189,8 +209,19 @@ final class Scatter implements Gathering.Routes {
                         answer -> answered(ask.request(), answer)));
     }
 
+    private static boolean isNodesFault(QueryReply reply) {
+        return switch (reply) {
+            case QueryReply.Result result -> !result.refused().isEmpty();
+            case QueryReply.Failure(Outcome.Rejected cause) -> cause.retry() != Outcome.Retry.NEVER;
+            case QueryReply.Blocks _ -> true;
+        };
+    }
+
     private void answered(int request, RunningQuery.Answer answer) {
         answers.put(request, answer);
+        if (divides && isNodesFault(answer.reply())) {
+            host.readers.failed(answer.node(), host.scheduler().nanos());
+        }
         step(
                 switch (answer.reply()) {
                     case QueryReply.Result reply ->

@@ -55,9 +55,15 @@ public final class ValidatedOpen {
         if (!ClusterFeature.VALIDATED_CUTS.isIn(query.host.metadata().version())) {
             return null;
         }
-        while (true) {
+        // one view of a whole group is always a cut
+        for (boolean mayDivide = true; ; mayDivide = false) {
             RunningQuery.Scattered opened =
-                    query.await(query.open(ReadLevel.LINEARIZABLE, untilNanos));
+                    query.await(
+                            query.open(
+                                    ReadLevel.LINEARIZABLE,
+                                    untilNanos,
+                                    /* first= */ null,
+                                    mayDivide));
             if (!opened.missing().isEmpty() && untilNanos - query.deadlineNanos >= 0) {
                 return opened;
             }

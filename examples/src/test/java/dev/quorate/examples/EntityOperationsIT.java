@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -118,6 +119,43 @@ class EntityOperationsIT {
         Files.move(aside, settings);
         try (Quorate node = Quorate.startSingle(survivor, Entities.of(BOOK))) {
             assertThat(node.entity(BOOK, "cash").ask(new Ledger.Total())).isEqualTo(7);
+        }
+    }
+
+    /// Checks rule G10.
+    @Test
+    void theLayoutChangesWhileACallerWrites() throws Exception {
+        try (Quorate node = Quorate.startSingle(directory, Entities.of(BOOK));
+                NodeAdmin admin = admin(node)) {
+            AtomicBoolean isDone = new AtomicBoolean();
+            CompletableFuture<Integer> written =
+                    CompletableFuture.supplyAsync(
+                            () -> {
+                                int count = 0;
+                                while (!isDone.get()) {
+                                    node.entity(BOOK, "b" + count++)
+                                            .withDeadline(LIMIT)
+                                            .ask(new Ledger.Open("ada", 1));
+                                }
+                                return count;
+                            },
+                            Thread::startVirtualThread);
+            try {
+                assertThat(command(0, node, admin, "groups")).contains("compact");
+                assertThat(command(0, node, admin, "rebalance", "spread", "--wait"))
+                        .contains("are spread over");
+                assertThat(command(0, node, admin, "groups")).doesNotContain("compact");
+                assertThat(command(0, node, admin, "rebalance", "compact", "--wait"))
+                        .contains("One group has all vShards");
+                assertThat(command(0, node, admin, "groups", "split", "1", "--wait"))
+                        .contains("has half of the vShards of group 1");
+            } finally {
+                isDone.set(true);
+            }
+            int count = written.join();
+            for (int i = 0; i < count; i++) {
+                assertThat(node.entity(BOOK, "b" + i).ask(new Ledger.Total())).isEqualTo(1);
+            }
         }
     }
 

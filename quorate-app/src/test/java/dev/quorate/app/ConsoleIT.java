@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.admin.NodeAdmin;
 import dev.quorate.admin.events.ClusterEvent;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
@@ -19,7 +20,13 @@ import dev.quorate.admin.http.ReportJson;
 import dev.quorate.admin.http.TransactionsDocument;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
+import dev.quorate.message.Write;
+import dev.quorate.node.Quorate;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -80,6 +87,35 @@ class ConsoleIT {
             verifyDeadNode(ready);
             verifyEvents();
             assertThat(browser.log()).allMatch(line -> line.contains("Failed to load resource"));
+        }
+    }
+
+    record Add() implements Write<Long> {}
+
+    @Test
+    void theEmptyGroupsOfACompactClusterAreOneLine() throws Exception {
+        assumeTrue(Browser.isInstalled(), "Chromium is not installed");
+        Path data = directory.resolve("node");
+        Entity<Long> counter =
+                Entity.of("counter", 0L).onWrite(Add.class, (one, _) -> one.set(one.get() + 1));
+        try (Quorate node = Quorate.startSingle(data, Entities.of(counter));
+                NodeAdmin admin =
+                        NodeAdmin.start(
+                                node,
+                                data,
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+                Browser started = Browser.start(directory.resolve("profile"))) {
+            browser = started;
+            browser.show(WIDE, 900, "light");
+            browser.open(admin.url() + "/");
+            awaitText(
+                    "#groups",
+                    "compact: %d further groups stay empty"
+                            .formatted(node.view().groups().size() - 2));
+            assertThat(count("#groups tbody tr")).isEqualTo(2);
+            assertThat(count("#map .leaderless")).isZero();
+            verifyLayout("compact");
+            assertThat(browser.log()).isEmpty();
         }
     }
 

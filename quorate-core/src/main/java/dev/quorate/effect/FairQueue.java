@@ -3,6 +3,7 @@ package dev.quorate.effect;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import java.util.function.Predicate;
 
 /// A round-robin queue of the work of several callers (rule G1). A caller keeps its turn until it
 /// has no more work, or its time slice ends. Its own work stays in order. Not thread-safe.
@@ -18,6 +19,16 @@ public final class FairQueue<T> {
     /// Whether no caller has work.
     public boolean isEmpty() {
         return byCaller.isEmpty();
+    }
+
+    /// Whether a caller has work.
+    public boolean has(long caller) {
+        return !byCaller.isEmpty() && byCaller.containsKey(caller);
+    }
+
+    /// Drops some work.
+    public void removeIf(Predicate<T> filter) {
+        byCaller.values().removeIf(own -> own.removeIf(filter) && own.isEmpty());
     }
 
     /// Adds work after the other work of its caller.

@@ -15,6 +15,8 @@ public sealed interface CoordinatorInput {
     /// @param readMillis see [Attempt#readMillis()]
     /// @param awaitsResult whether it waits beyond its deadline while its commit is in the log of a
     ///   majority, and only waits for the state machine
+    /// @param caller with whose other transactions it waits after a [Postpone]; [#IN_ORDER] if it
+    ///   is never postponed
     record Begin(
             long job,
             int family,
@@ -23,10 +25,36 @@ public sealed interface CoordinatorInput {
             LockSet locks,
             List<SlotBytes> firstReads,
             long deadlineNanos,
-            boolean awaitsResult)
+            boolean awaitsResult,
+            long caller)
             implements CoordinatorInput {
+        /// The caller of transactions that must keep their order.
+        public static final long IN_ORDER = 0;
+
         /// The family of transactions that share nothing.
         public static final int ALONE = 0;
+
+        /// One that is never postponed.
+        public Begin(
+                long job,
+                int family,
+                int readMillis,
+                int firstSlot,
+                LockSet locks,
+                List<SlotBytes> firstReads,
+                long deadlineNanos,
+                boolean awaitsResult) {
+            this(
+                    job,
+                    family,
+                    readMillis,
+                    firstSlot,
+                    locks,
+                    firstReads,
+                    deadlineNanos,
+                    awaitsResult,
+                    IN_ORDER);
+        }
     }
 
     /// Its caller does not wait any more.
@@ -53,6 +81,9 @@ public sealed interface CoordinatorInput {
 
     /// The last of the first `count` bodies takes long, and no further one will begin.
     record Slow(long run, int count) implements OfRun {}
+
+    /// The run has long waited for a CPU. Its locks are released, and its jobs run later.
+    record Postpone(long run) implements OfRun {}
 
     /// The run cannot continue.
     ///

@@ -263,6 +263,7 @@ final class RunningAttempt {
             }
             case Ran ran -> ran(ran);
             case CoordinatorInput.Slow slow -> separate(slow.count());
+            case CoordinatorInput.Postpone _ -> postpone();
             case Failed failed -> {
                 if (failed.divides()) {
                     divide(failed.why());
@@ -316,6 +317,16 @@ final class RunningAttempt {
         jobs.getLast().family = Begin.ALONE;
         if (begun > 1) {
             retryLater("a slow transaction uses its keys; see `quorate transactions`");
+        }
+    }
+
+    /// The run may have got a CPU meanwhile, and its commit may be on its way.
+    private void postpone() {
+        if (phase instanceof Running
+                && jobs.stream().allMatch(job -> job.begin.caller() != Begin.IN_ORDER)) {
+            abandon();
+            port.count(Event.RETRY, 1);
+            jobs.forEach(coordinator::postpone);
         }
     }
 

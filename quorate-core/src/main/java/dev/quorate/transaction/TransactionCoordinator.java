@@ -32,6 +32,7 @@ public final class TransactionCoordinator {
     private final RandomGenerator random;
     private final Consumer<CoordinatorEffect> effects;
     private final AttemptQueue queue = new AttemptQueue();
+    private final PostponedTransactions postponed = new PostponedTransactions();
     private final Map<Long, PendingTransaction> jobs = new HashMap<>();
     private final Map<Long, RunningAttempt> attempts = new LinkedHashMap<>();
     private final Map<Long, RunningAttempt> runs = new HashMap<>();
@@ -99,7 +100,9 @@ public final class TransactionCoordinator {
                         job.obstacle = "no leader is known for " + group;
                     }
                 });
-        queue.offer(job);
+        if (!postponed.offer(job)) {
+            queue.offer(job);
+        }
     }
 
     /// Takes a leader's request to yield, or its probe.
@@ -200,7 +203,12 @@ public final class TransactionCoordinator {
     /// Checks deadlines, and retries. Called every few milliseconds while transactions are running.
     public void tick() {
         List.copyOf(attempts.values()).forEach(RunningAttempt::tick);
+        postponed.takeDue(port.nanos()).forEach(queue::add);
         timedOut(queue.takeLate(port.nanos()));
+    }
+
+    void postpone(PendingTransaction job) {
+        postponed.postpone(job, port.nanos());
     }
 
     Age newAge() {

@@ -52,6 +52,29 @@ class TransactionCoordinatorTest {
         coordinator.flush();
     }
 
+    private void beginOf(long caller, int slot) {
+        coordinator.take(
+                new CoordinatorInput.Begin(
+                        ++lastJob,
+                        1,
+                        0,
+                        slot,
+                        LockSet.of(SlotSet.of(slot)),
+                        List.of(),
+                        port.nanos + 5_000_000_000L,
+                        /* awaitsResult= */ false,
+                        caller));
+        coordinator.flush();
+    }
+
+    private void postponeOneOf(long caller, int slot) {
+        beginOf(caller, slot);
+        port.next().grant(10);
+        coordinator.take(new CoordinatorInput.Postpone(runs.getLast().run()));
+        assertThat(port.open()).containsExactly("Finish g1");
+        port.next();
+    }
+
     private GrantId lockTwo(int readMillis) {
         begin(readMillis, 0, 16);
         port.next().grant(10);
@@ -99,6 +122,48 @@ class TransactionCoordinatorTest {
         assertThat(port.messages)
                 .as("a slow finish causes no abort")
                 .containsExactly(new GrantMessage(GrantMessage.Kind.RUNNING, grant));
+    }
+
+    /// Checks rule G1.
+    @Test
+    void callersOfPostponedTransactionsTakeTurns() {
+        postponeOneOf(7, 0);
+        for (int slot = 100; slot < 1_100; slot++) {
+            beginOf(7, slot);
+        }
+        assertThat(port.open()).isEmpty();
+        postponeOneOf(8, 1);
+        pass(100);
+        coordinator.flush();
+        assertThat(port.open()).hasSize(128);
+        while (!port.open().isEmpty()) {
+            port.next().grant(20);
+        }
+        assertThat(runs.getLast().jobs()).containsExactly(lastJob);
+        pass(100);
+        coordinator.flush();
+        assertThat(port.open()).hasSize(256);
+    }
+
+    @Test
+    void aPostponedTransactionEndsAtItsDeadline() {
+        postponeOneOf(7, 0);
+        pass(5_000);
+        assertThat(done.getFirst().failure().toString()).contains("no CPU time");
+    }
+
+    @Test
+    void aRunIsNotPostponedOnceItCommitsNorIfItMustKeepItsOrder() {
+        beginOf(7, 16);
+        port.next().grant(10);
+        ran(1);
+        coordinator.take(new CoordinatorInput.Postpone(runs.getLast().run()));
+        beginOf(CoordinatorInput.Begin.IN_ORDER, 0);
+        port.next().answer(Verdict.COMMITTED);
+        port.next().grant(20);
+        coordinator.take(new CoordinatorInput.Postpone(runs.getLast().run()));
+        assertThat(port.open()).isEmpty();
+        assertThat(done).containsExactly(new Done(List.of(1L), null));
     }
 
     @Test

@@ -60,17 +60,10 @@ public interface Scheduler {
         spawn(operation);
     }
 
-    /// The CPU time that the calling thread has used; constant where it is not known.
+    /// The same; operations of different callers take turns at the CPUs.
     ///
     /// @hidden
-    default long cpuNanos() {
-        return 0;
-    }
-
-    /// The number of CPUs.
-    ///
-    /// @hidden
-    default int processors() {
-        return 2;
+    default void spawnPreemptible(long caller, Runnable operation) {
+        spawnPreemptible(operation);
     }
 }

@@ -13,6 +13,7 @@ import dev.quorate.node.TransactionClient;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimScheduler;
 import dev.quorate.types.NodeId;
+import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ public final class StoreProcess extends SimScheduler {
     private final Map<ListenerRole, ClientInitializer> listeners =
             new EnumMap<>(ListenerRole.class);
 
+    private final ArrayDeque<Runnable> bodies = new ArrayDeque<>();
+    private int cpus = Integer.MAX_VALUE;
+    private int runningBodies;
     private @Nullable StoreClients clients;
 
     /// @param afterStep lets connections continue after a timer or a reply
@@ -37,6 +41,35 @@ public final class StoreProcess extends SimScheduler {
         this.cluster = cluster;
 
         node = new SteppedNode(cluster.id(), id, this, this::post, 0, CommandMix.VSHARDS);
+    }
+
+    /// Lets only so many bodies run at a time; the others wait in order.
+    public void limitCpus(int count) {
+        cpus = count;
+        startBodies();
+    }
+
+    @Override
+    public void spawnPreemptible(Runnable operation) {
+        bodies.add(operation);
+        startBodies();
+    }
+
+    private void startBodies() {
+        while (isUp() && runningBodies < cpus && !bodies.isEmpty()) {
+            Runnable body = bodies.remove();
+            runningBodies++;
+            spawn(() -> {
+                try {
+                    body.run();
+                } finally {
+                    runningBodies--;
+                    if (!bodies.isEmpty()) {
+                        after(0, this::startBodies);
+                    }
+                }
+            });
+        }
     }
 
     /// Starts the queries of this process.

@@ -43,6 +43,7 @@ import java.util.stream.IntStream;
 /// their vShards move.
 public final class GroupLists {
     private static final Sorted<Long, Long> ITEMS = Sorted.of("items", Long.class, Long.class);
+    private static final int BUSY_CPUS_ONE_IN = 11;
     private static final Duration DEADLINE = Duration.ofMillis(700);
 
     /// One key in each of these slots. At first, vShard 0 shares its group with vShard 2 or 3.
@@ -150,6 +151,9 @@ public final class GroupLists {
                 restore();
             } else {
                 program.load(this::some);
+                if (cluster.isOneIn(BUSY_CPUS_ONE_IN)) {
+                    program.repeat(Duration.ofMillis(150), this::occupyCpus);
+                }
                 if (variant == 0) {
                     program.upgradeNodes();
                     program.count("upgrades");
@@ -163,6 +167,22 @@ public final class GroupLists {
         } finally {
             program.close();
         }
+    }
+
+    /// Attempts then release their locks before their bodies have begun (rule G1).
+    private void occupyCpus() {
+        program.spawn(_ ->
+                program.call(
+                        false,
+                        node -> {
+                            node.process().limitCpus(0);
+                            node.process()
+                                    .after(
+                                            program.random.pick(List.of(100, 200, 300))
+                                                    * 1_000_000L,
+                                            () -> node.process().limitCpus(Integer.MAX_VALUE));
+                            return true;
+                        }));
     }
 
     private void some(EntitySimulation.Client client) {

@@ -180,6 +180,8 @@ public final class LaneBursts {
             waitBehindSlowCalls();
             if (kind == Kind.WRITES) {
                 sendBehindABacklog();
+            } else if (kind == Kind.READS) {
+                new ComputingBurst(program, type, new QuickWrite()).play();
             }
             program.count("bursts of " + kind.name().toLowerCase(Locale.ROOT));
             return program.counts;

@@ -59,6 +59,9 @@ final class RemoteTransactions {
                 }
             };
 
+    /// An older transaction waits for a lock or a leader, and must not hold back the others.
+    private static final long COUNTED_NANOS = 1_000_000_000;
+
     /// Procedures that only read may wait for a change, so they stop counting sooner.
     private static final long QUERY_COUNTED_NANOS = 100_000_000;
 
@@ -69,10 +72,11 @@ final class RemoteTransactions {
     /// For the functions that give keys. No thread waits for a transaction, so one serves many.
     private final Executor starts;
 
-    private final SenderWindows windows;
+    private final SenderWindows transactions;
+    private final SenderWindows queries;
 
     private final Map<String, BodyProfile> profiles = new ConcurrentHashMap<>();
-    private final Map<String, ProcedureCost> costs = new ConcurrentHashMap<>();
+
     private final Supplier<Quorate> owner;
     private final Supplier<Map<String, Procedure>> procedures;
 
@@ -93,7 +97,8 @@ final class RemoteTransactions {
         this.owner = owner;
         calls = new TransactionCalls(node);
         starts = new CallbackThreads(node.scheduler()::spawn);
-        windows = new SenderWindows(node.scheduler());
+        transactions = new SenderWindows(node.scheduler(), COUNTED_NANOS);
+        queries = new SenderWindows(node.scheduler(), QUERY_COUNTED_NANOS);
     }
 
     CompletableFuture<List<Bytes>> batch(
@@ -103,7 +108,6 @@ final class RemoteTransactions {
             Duration limit) {
         return inTurn(
                 id.id(),
-                "batch",
                 limit,
                 left ->
                         transact(
@@ -135,7 +139,6 @@ final class RemoteTransactions {
             case Procedure.Transacts(var keysOf, var code) ->
                     inTurn(
                             id,
-                            scope,
                             limit,
                             left -> {
                                 List<String> keys = keysOf.apply(message);
@@ -158,19 +161,17 @@ final class RemoteTransactions {
             case Procedure.Asks(var code) ->
                     query(
                             id,
-                            scope,
                             limit,
                             () -> ask(name, procedure, () -> code.apply(owner.get(), message)));
         };
     }
 
     private CompletableFuture<RemoteData.Called> query(
-            WriteId id, String scope, Duration limit, Supplier<Bytes> body) {
-        ProcedureCost cost = costOf(scope);
+            WriteId id, Duration limit, Supplier<Bytes> body) {
         return inWindow(
-                "queries of " + id.sender(),
-                () -> cost.limit(QUERY_COUNTED_NANOS),
-                node.scheduler()::spawnPreemptible,
+                queries,
+                id.sender(),
+                task -> node.scheduler().spawnPreemptible(WriteId.idOf(id.sender()), task),
                 limit,
                 left -> {
                     if (left.toNanos() <= 1) {
@@ -178,13 +179,8 @@ final class RemoteTransactions {
                                 RemoteError.Code.TRYAGAIN,
                                 "earlier calls of this client have used up its deadline");
                     }
-                    return CompletableFuture.completedFuture(
-                            new RemoteData.Called(cost.measure(body), ""));
+                    return CompletableFuture.completedFuture(new RemoteData.Called(body.get(), ""));
                 });
-    }
-
-    private ProcedureCost costOf(String scope) {
-        return costs.computeIfAbsent(scope, _ -> new ProcedureCost(node.scheduler()));
     }
 
     private BodyProfile profileOf(String scope) {
@@ -216,7 +212,6 @@ final class RemoteTransactions {
                         ? new KeptResult.InMemory(
                                 identity.id().transactionKey(KeySlot.vshardOfSlot(home)), home)
                         : KeptResult.of(node, scope, key);
-        ProcedureCost cost = costOf(scope);
         Long digest = key == null ? null : identity.digest().getAsLong();
         Supplier<CompletableFuture<Bytes>> attempt =
                 () ->
@@ -227,7 +222,7 @@ final class RemoteTransactions {
                                 new TransactionCalls.Source(
                                         profileOf(scope), WriteId.idOf(identity.id().sender())),
                                 REPLIES,
-                                tx -> cost.measure(() -> body.apply(tx)),
+                                body,
                                 limit);
         CompletableFuture<Bytes> kept =
                 place instanceof KeptResult.InMemory memory
@@ -275,18 +270,13 @@ final class RemoteTransactions {
 
     /// @param start gets the time that is left
     private <T> CompletableFuture<T> inTurn(
-            WriteId id,
-            String scope,
-            Duration limit,
-            Function<Duration, CompletableFuture<T>> start) {
-        ProcedureCost cost = costOf(scope);
-        return inWindow(
-                id.sender(), () -> cost.limit(SenderWindows.COUNTED_NANOS), starts, limit, start);
+            WriteId id, Duration limit, Function<Duration, CompletableFuture<T>> start) {
+        return inWindow(transactions, id.sender(), starts, limit, start);
     }
 
     private <T> CompletableFuture<T> inWindow(
+            SenderWindows windows,
             String sender,
-            Supplier<SenderWindows.Limit> room,
             Executor threads,
             Duration limit,
             Function<Duration, CompletableFuture<T>> start) {
@@ -294,18 +284,9 @@ final class RemoteTransactions {
         CompletableFuture<T> result = new CompletableFuture<>();
         windows.submit(
                 sender,
-                new SenderWindows.Work() {
-                    @Override
-                    public CompletableFuture<?> start() {
-                        GivingUp.relay(
-                                spawn(threads, () -> start.apply(node.until(endNanos))), result);
-                        return result;
-                    }
-
-                    @Override
-                    public SenderWindows.Limit limit() {
-                        return room.get();
-                    }
+                () -> {
+                    GivingUp.relay(spawn(threads, () -> start.apply(node.until(endNanos))), result);
+                    return result;
                 });
         return result;
     }

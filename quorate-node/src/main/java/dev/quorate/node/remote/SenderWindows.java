@@ -17,24 +17,14 @@ final class SenderWindows {
     /// As many as can share one attempt.
     static final int RUNNING_MAX = 256;
 
-    /// An older transaction waits for a lock or a leader, and must not hold back the others.
-    static final long COUNTED_NANOS = 1_000_000_000;
-
     private final Scheduler scheduler;
+    private final long countedNanos;
     private final Map<String, Window> bySender = new HashMap<>();
-
-    /// How many calls of a sender run at a time, without those that have run for so long.
-    record Limit(int running, long countedNanos) {}
 
     /// A call.
     interface Work {
         /// Starts it without blocking.
         CompletableFuture<?> start();
-
-        /// What it must fit into; asked again while it waits.
-        default Limit limit() {
-            return new Limit(RUNNING_MAX, COUNTED_NANOS);
-        }
     }
 
     private static final class Window {
@@ -45,7 +35,9 @@ final class SenderWindows {
         boolean hasTimer;
     }
 
-    SenderWindows(Scheduler scheduler) {
+    /// @param countedNanos after this time a call is taken to wait, and holds back no other
+    SenderWindows(Scheduler scheduler, long countedNanos) {
+        this.countedNanos = countedNanos;
         this.scheduler = scheduler;
     }
 
@@ -75,9 +67,7 @@ final class SenderWindows {
         if (!window.waiting.isEmpty() && !window.hasTimer) {
             window.hasTimer = true;
             scheduler.after(
-                    window.running.firstEntry().getValue()
-                            + window.waiting.element().limit().countedNanos()
-                            - nowNanos,
+                    window.running.firstEntry().getValue() + countedNanos - nowNanos,
                     () -> update(sender, later -> later.hasTimer = false));
         }
         if (window.running.isEmpty() && !window.hasTimer) {
@@ -86,12 +76,12 @@ final class SenderWindows {
         return admitted;
     }
 
-    private static boolean hasRoom(Window window, long nowNanos) {
-        Limit limit = window.waiting.element().limit();
-        while (window.running.size() >= limit.running()
-                && nowNanos - window.running.firstEntry().getValue() >= limit.countedNanos()) {
+    private boolean hasRoom(Window window, long nowNanos) {
+
+        while (window.running.size() >= RUNNING_MAX
+                && nowNanos - window.running.firstEntry().getValue() >= countedNanos) {
             window.running.pollFirstEntry();
         }
-        return window.running.size() < limit.running();
+        return window.running.size() < RUNNING_MAX;
     }
 }

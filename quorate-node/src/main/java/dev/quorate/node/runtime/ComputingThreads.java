@@ -1,8 +1,8 @@
 package dev.quorate.node.runtime;
 
+import dev.quorate.effect.FairQueue;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Starts a further task only while few of the running ones compute (rule G1). Hundreds of busy
 /// threads would leave the node's own too little CPU time to answer its peers. A task that blocks
-/// does not count, so tasks may wait for each other. Thread-safe.
-final class ComputingThreads implements Executor {
+/// does not count, so tasks may wait for each other. Callers take turns. Thread-safe.
+final class ComputingThreads {
     /// A task that has used more CPU time may never end, and must not hold back the others.
     static final long COUNTED_NANOS = 250_000_000;
 
@@ -24,12 +24,12 @@ final class ComputingThreads implements Executor {
     private final Executor soon;
     private final ToLongFunction<Thread> cpuClock;
 
-    private final ArrayDeque<Run> waiting = new ArrayDeque<>();
+    private final FairQueue<Run> waiting = new FairQueue<>();
     private final List<Run> counted = new ArrayList<>();
     private boolean isCheckPlanned;
-    private boolean takesNewest;
 
     private final class Run implements Runnable {
+        private final long caller;
         private final Runnable task;
         private final Semaphore admitted = new Semaphore(0);
         private long firstCpuNanos;
@@ -39,7 +39,8 @@ final class ComputingThreads implements Executor {
 
         private boolean hasBegun;
 
-        Run(Runnable task) {
+        Run(long caller, Runnable task) {
+            this.caller = caller;
             this.task = task;
         }
 
@@ -91,9 +92,8 @@ final class ComputingThreads implements Executor {
         return info != null && info.isInNative();
     }
 
-    @Override
-    public void execute(Runnable task) {
-        startAfter(() -> waiting.add(new Run(task)));
+    void execute(long caller, Runnable task) {
+        startAfter(() -> waiting.add(caller, new Run(caller, task)));
     }
 
     /// The calling thread has waited for the cluster. If it runs a task that has lost its place
@@ -108,7 +108,7 @@ final class ComputingThreads implements Executor {
             if (counted.contains(own)) {
                 own.admitted.release();
             } else {
-                waiting.add(own);
+                waiting.addFirst(own.caller, own); // or ever more tasks would begin
             }
         });
         own.admitted.acquireUninterruptibly();
@@ -127,9 +127,8 @@ final class ComputingThreads implements Executor {
         }
         List<Run> admitted = new ArrayList<>(1);
         while (!waiting.isEmpty() && counted.size() < computingMax) {
-            // so a newcomer need not wait for a whole burst, and no task starves
-            takesNewest = !takesNewest;
-            admitted.add(takesNewest ? waiting.removeLast() : waiting.removeFirst());
+            admitted.add(waiting.remove());
+            waiting.endTurn();
             counted.add(admitted.getLast());
         }
         if (!waiting.isEmpty() && !isCheckPlanned) {

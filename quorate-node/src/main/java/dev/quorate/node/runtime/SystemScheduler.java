@@ -44,23 +44,18 @@ public enum SystemScheduler implements Scheduler {
 
     @Override
     public void spawnPreemptible(Runnable operation) {
-        Callbacks.PREEMPTIBLE.execute(operation);
+        spawnPreemptible(/* caller= */ 0, operation);
     }
 
     @Override
-    public long cpuNanos() {
-        return cpuNanosOf(Thread.currentThread());
+    public void spawnPreemptible(long caller, Runnable operation) {
+        Callbacks.PREEMPTIBLE.execute(caller, operation);
     }
 
     static long cpuNanosOf(Thread thread) {
         return thread.isVirtual() || !Threads.BEAN.isThreadCpuTimeSupported()
                 ? 0
                 : Threads.BEAN.getThreadCpuTime(thread.threadId());
-    }
-
-    @Override
-    public int processors() {
-        return Runtime.getRuntime().availableProcessors();
     }
 
     @Override

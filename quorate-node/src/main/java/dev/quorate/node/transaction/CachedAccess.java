@@ -124,11 +124,14 @@ abstract class CachedAccess implements SlotAccess {
                             timeout,
                             Reach.FORWARD));
         }
-        return gateway.scheduler()
-                .join(
-                        CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new))
-                                .thenApply(
-                                        _ -> sent.stream().map(CompletableFuture::join).toList()));
+        return join(
+                CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new))
+                        .thenApply(_ -> sent.stream().map(CompletableFuture::join).toList()));
+    }
+
+    /// Waits for the cluster.
+    <T> T join(CompletableFuture<T> future) {
+        return gateway.scheduler().join(future);
     }
 
     /// The answer of a query that has succeeded; else null.

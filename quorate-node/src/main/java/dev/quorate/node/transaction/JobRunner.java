@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -43,6 +44,9 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
 
     private static final Duration OBSERVE_TIMEOUT = Duration.ofSeconds(1);
 
+    /// A run keeps its locks for between one and two times this long while it waits for a CPU.
+    private static final long CPU_WAIT_NANOS = 100_000_000;
+
     private final RequestGateway gateway;
     private final ViewTracker view;
     private final LoadMeter load;
@@ -53,6 +57,7 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
     private final Map<Long, SubmittedJob<?, ?>> jobs = new ConcurrentHashMap<>();
     private final Map<Long, LockedRun> runs = new ConcurrentHashMap<>();
     private final LongAdder effects = new LongAdder();
+    private final AtomicBoolean isChecking = new AtomicBoolean();
     private volatile boolean isAbandoned;
 
     /// Creates the runner of a node.
@@ -148,7 +153,8 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
                         request.locks(),
                         request.firstReads(),
                         job.deadlineNanos,
-                        request.awaitsResult()));
+                        request.awaitsResult(),
+                        request.caller()));
         var _ =
                 job.result.whenComplete((_, failure) -> {
                     if (failure != null && jobs.containsKey(job.id)) {
@@ -172,13 +178,30 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
                 ids.forEach(id -> batch.add(Objects.requireNonNull(jobs.get(id))));
                 LockedRun run = new LockedRun(number, batch, gateway, coordinator);
                 runs.put(number, run);
-                gateway.scheduler().spawnPreemptible(() -> run.run(grants));
+                gateway.scheduler()
+                        .spawnPreemptible(batch.getFirst().request.caller(), () -> run.run(grants));
+                if (run.waitsForCpu() && !isChecking.getAndSet(true)) {
+                    gateway.scheduler().after(CPU_WAIT_NANOS, this::postponeWaitingRuns);
+                }
             }
             case CoordinatorEffect.Resume(long number, var grants) ->
                     Objects.requireNonNull(runs.get(number)).resume(grants);
             case CoordinatorEffect.Discard(long number) ->
                     Objects.requireNonNull(runs.remove(number)).discard();
             case CoordinatorEffect.Done done -> done.jobs().forEach(id -> end(id, done.failure()));
+        }
+    }
+
+    /// Rule G1: other callers may need the slots of a run that waits for a CPU.
+    private void postponeWaitingRuns() {
+        isChecking.set(false);
+        runs.forEach((number, run) -> {
+            if (run.hasWaitedSinceLastCheck()) {
+                coordinator.accept(new CoordinatorInput.Postpone(number));
+            }
+        });
+        if (!runs.isEmpty() && !isChecking.getAndSet(true)) {
+            gateway.scheduler().after(CPU_WAIT_NANOS, this::postponeWaitingRuns);
         }
     }
 

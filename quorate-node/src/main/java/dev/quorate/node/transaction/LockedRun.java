@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,14 @@ final class LockedRun extends CachedAccess {
     private static final Duration LOCAL_TIMEOUT = Duration.ofMillis(500);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
 
+    private enum Cpu {
+        /// The run has one, or waits for the cluster.
+        NOT_WANTED,
+        WANTED,
+        WANTED_AT_CHECK
+    }
+
+    private final AtomicReference<Cpu> cpu = new AtomicReference<>(Cpu.WANTED);
     private final long run;
     private final List<SubmittedJob<?, ?>> jobs;
     private final Consumer<CoordinatorInput> coordinator;
@@ -60,11 +69,13 @@ final class LockedRun extends CachedAccess {
 
     /// Runs the bodies, and passes their writes to the coordinator.
     void run(List<Held> first) {
+        cpu.set(Cpu.NOT_WANTED);
         gateway.boundary().track(() -> runAndPass(first));
     }
 
     private void runAndPass(List<Held> first) {
         try {
+            requireRunning();
             add(first);
             List<SlotBytes> writes = runBodies();
             enter(slotsOf(writes));
@@ -139,11 +150,31 @@ final class LockedRun extends CachedAccess {
         resume(List.of());
     }
 
+    @Override
+    <T> T join(CompletableFuture<T> future) {
+        try {
+            return super.join(future.whenComplete((_, _) -> cpu.set(Cpu.WANTED)));
+        } finally {
+            cpu.set(Cpu.NOT_WANTED);
+        }
+    }
+
+    /// Whether it could continue if it had a CPU. Any thread.
+    boolean waitsForCpu() {
+        return cpu.get() != Cpu.NOT_WANTED;
+    }
+
+    /// Whether it has waited for a CPU all the time since the last call. Any thread.
+    boolean hasWaitedSinceLastCheck() {
+        return !cpu.compareAndSet(Cpu.WANTED, Cpu.WANTED_AT_CHECK)
+                && cpu.get() == Cpu.WANTED_AT_CHECK;
+    }
+
     private void await(CoordinatorInput request) {
         resumed = new CompletableFuture<>();
         requireRunning();
         coordinator.accept(request);
-        add(gateway.scheduler().join(resumed));
+        add(join(resumed));
         requireRunning();
     }
 

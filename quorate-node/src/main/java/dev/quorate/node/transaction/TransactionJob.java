@@ -2,6 +2,7 @@ package dev.quorate.node.transaction;
 
 import dev.quorate.read.GroupQuery;
 import dev.quorate.session.SessionKey;
+import dev.quorate.transaction.CoordinatorInput.Begin;
 import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.transaction.SlotQuery;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param served the requests that a result answers, for the load figures
 /// @param awaitsResult whether it waits beyond the deadline for a state machine that has yet to
 ///   apply its commit; see [dev.quorate.node.Shards#awaitingResults]
+/// @param caller see [Begin#caller]
 public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
         Mode mode,
         int firstSlot,
@@ -33,7 +35,8 @@ public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
         Function<W, R> body,
         Duration deadline,
         Function<R, List<ServedRequest>> served,
-        boolean awaitsResult) {
+        boolean awaitsResult,
+        long caller) {
 
     /// A client's request that a job has executed.
     ///
@@ -61,6 +64,30 @@ public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
         }
     }
 
+    /// A job that is never postponed.
+    public TransactionJob(
+            Mode mode,
+            int firstSlot,
+            LockSet locks,
+            List<SlotBytes> firstReads,
+            Function<SlotAccess, W> workspace,
+            Function<W, R> body,
+            Duration deadline,
+            Function<R, List<ServedRequest>> served,
+            boolean awaitsResult) {
+        this(
+                mode,
+                firstSlot,
+                locks,
+                firstReads,
+                workspace,
+                body,
+                deadline,
+                served,
+                awaitsResult,
+                Begin.IN_ORDER);
+    }
+
     /// A job with whole slots and a fixed deadline that counts as one request to its first slot.
     public TransactionJob(
             Mode mode,
@@ -80,6 +107,21 @@ public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
                 deadline,
                 _ -> List.of(new ServedRequest(firstSlot, mode != Mode.READ, 0)),
                 /* awaitsResult= */ false);
+    }
+
+    /// The same job, which releases its locks while the node has no CPU for its body.
+    public TransactionJob<W, R> postponedWith(long turn) {
+        return new TransactionJob<>(
+                mode,
+                firstSlot,
+                locks,
+                firstReads,
+                workspace,
+                body,
+                deadline,
+                served,
+                awaitsResult,
+                turn);
     }
 
     /// The first read that saves [SlotAccess#keptResult] a round trip, and reserves room for the

@@ -1,6 +1,5 @@
 package dev.quorate.node.remote;
 
-import static dev.quorate.node.remote.SenderWindows.COUNTED_NANOS;
 import static dev.quorate.node.remote.SenderWindows.RUNNING_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,20 +8,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SenderWindowsTest {
+    private static final long COUNTED_NANOS = 1_000_000_000;
+
     private final List<Runnable> timers = new ArrayList<>();
     private final List<CompletableFuture<Boolean>> started = new ArrayList<>();
     private long nowNanos;
-    private long cpuNanos;
+
     private final Scheduler scheduler =
             new Scheduler() {
-                @Override
-                public long cpuNanos() {
-                    return cpuNanos;
-                }
 
                 @Override
                 public long nanos() {
@@ -54,7 +50,7 @@ class SenderWindowsTest {
                     return future.resultNow();
                 }
             };
-    private final SenderWindows windows = new SenderWindows(scheduler);
+    private final SenderWindows windows = new SenderWindows(scheduler, COUNTED_NANOS);
 
     private void submit(String sender, int count) {
         for (int i = 0; i < count; i++) {
@@ -89,32 +85,5 @@ class SenderWindowsTest {
             assertThat(started).hasSize(windowsStarted * RUNNING_MAX);
         }
         assertThat(timers).isEmpty();
-    }
-
-    @Test
-    void fewBodiesThatComputeRunAtATimeAndManyThatWait() {
-        ProcedureCost cost = new ProcedureCost(scheduler);
-        IntStream.range(0, 50).forEach(_ -> cost.measure(() -> cpuNanos += 15_000_000));
-        for (int i = 0; i < 2 * RUNNING_MAX; i++) {
-            windows.submit(
-                    "burst",
-                    new SenderWindows.Work() {
-                        @Override
-                        public CompletableFuture<?> start() {
-                            started.add(new CompletableFuture<>());
-                            return started.getLast();
-                        }
-
-                        @Override
-                        public SenderWindows.Limit limit() {
-                            return cost.limit(COUNTED_NANOS);
-                        }
-                    });
-        }
-        assertThat(started).hasSize(6);
-
-        IntStream.range(0, 50).forEach(_ -> cost.measure(() -> nowNanos += 1_000_000));
-        started.getFirst().complete(true);
-        assertThat(started).hasSize(RUNNING_MAX + 1);
     }
 }

@@ -24,7 +24,7 @@ class ComputingThreadsTest {
     @Test
     void aFurtherTaskWaitsUntilOneHasEnded() {
         for (int i = 0; i < 10; i++) {
-            threads.execute(() -> {});
+            threads.execute(1, () -> {});
         }
         checks.removeLast().run();
         assertThat(started).hasSize(2);
@@ -44,10 +44,12 @@ class ComputingThreadsTest {
                         CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS),
                         _ -> 0);
         for (int i = 0; i < 50; i++) {
-            real.execute(() -> {
-                begun.incrementAndGet();
-                released.join();
-            });
+            real.execute(
+                    1,
+                    () -> {
+                        begun.incrementAndGet();
+                        released.join();
+                    });
         }
         await().atMost(Duration.ofMinutes(1)).until(() -> begun.get() == 50);
         released.complete(true);
@@ -58,11 +60,13 @@ class ComputingThreadsTest {
         AtomicLong cpuNanos = new AtomicLong();
         ComputingThreads one =
                 new ComputingThreads(1, started::add, checks::add, _ -> cpuNanos.get());
-        one.execute(() -> {
-            cpuNanos.set(ComputingThreads.COUNTED_NANOS);
-            one.execute(() -> {});
-            cpuNanos.set(started.size());
-        });
+        one.execute(
+                1,
+                () -> {
+                    cpuNanos.set(ComputingThreads.COUNTED_NANOS);
+                    one.execute(1, () -> {});
+                    cpuNanos.set(started.size());
+                });
         started.getFirst().run();
         assertThat(cpuNanos).hasValue(2);
     }
@@ -72,14 +76,16 @@ class ComputingThreadsTest {
         ComputingThreads one = new ComputingThreads(1, started::add, _ -> {}, _ -> 0);
         CompletableFuture<Boolean> read = new CompletableFuture<>();
         CompletableFuture<Boolean> resumed = new CompletableFuture<>();
-        one.execute(() -> {
-            read.join();
-            one.resume();
-            resumed.complete(true);
-        });
+        one.execute(
+                1,
+                () -> {
+                    read.join();
+                    one.resume();
+                    resumed.complete(true);
+                });
         Thread first = Thread.ofPlatform().daemon().start(started.getFirst());
         await().until(() -> first.getState() == Thread.State.WAITING);
-        one.execute(() -> {});
+        one.execute(1, () -> {});
         read.complete(true);
         await().until(() ->
                 Stream.of(first.getStackTrace())
@@ -91,10 +97,11 @@ class ComputingThreadsTest {
     }
 
     @Test
-    void theOldestAndTheNewestTaskTakeTurns() {
+    void callersTakeTurns() {
         List<Integer> order = new ArrayList<>();
-        IntStream.range(0, 100).forEach(number -> threads.execute(() -> order.add(number)));
-        IntStream.range(0, 4).forEach(i -> started.get(i).run());
-        assertThat(order).containsExactlyInAnyOrder(0, 1, 2, 99);
+        IntStream.range(0, 100)
+                .forEach(number -> threads.execute(number == 50 ? 2 : 1, () -> order.add(number)));
+        IntStream.range(0, 5).forEach(i -> started.get(i).run());
+        assertThat(order).containsExactly(0, 1, 2, 50, 3);
     }
 }

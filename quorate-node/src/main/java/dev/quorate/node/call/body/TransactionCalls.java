@@ -101,6 +101,7 @@ public final class TransactionCalls {
     private <R extends @Nullable Object> CompletableFuture<R> start(
             List<byte[]> keys, Function<Transaction, R> body, Duration deadline) {
         BodyProfile profile = profiles.get(body.getClass());
+        Source source = new Source(profile, node.id().value());
         Declared declared = declare(keys, profile.used);
         Function<KeyWorkspace, R> run =
                 workspace ->
@@ -109,13 +110,14 @@ public final class TransactionCalls {
         GroupTransaction local =
                 GroupTransaction.of(node, profile, keys.getFirst(), declared.slots());
         return local == null
-                ? new Call<R>(declared, run, deadline).start()
-                : startAsEffect(local, declared, run, deadline);
+                ? new Call<R>(source, declared, run, deadline).start()
+                : startAsEffect(local, source, declared, run, deadline);
     }
 
     /// The result of the effect is the number of its run, so the body's own needs no codec.
     private <R extends @Nullable Object> CompletableFuture<R> startAsEffect(
             GroupTransaction local,
+            Source source,
             Declared declared,
             Function<KeyWorkspace, R> run,
             Duration deadline) {
@@ -137,10 +139,10 @@ public final class TransactionCalls {
                 };
         return local.<R>start(
                 /* id= */ null,
-                node.id().value(),
+                source.caller(),
                 numbered,
                 number -> Objects.requireNonNull(endings.get(new BytesReader(number).i32())),
-                left -> new Call<R>(declared, run, left).start(),
+                left -> new Call<R>(source, declared, run, left).start(),
                 deadline);
     }
 
@@ -250,7 +252,12 @@ public final class TransactionCalls {
     /// Where a transaction comes from.
     ///
     /// @param caller see [dev.quorate.entity.wire.EntityRequest.Caller#id]
-    public record Source(BodyProfile profile, long caller) {}
+    public record Source(BodyProfile profile, long caller) {
+        /// Each kind of a caller's transactions has its own turn at the CPUs. Never 0.
+        private long turn() {
+            return 1L << Integer.SIZE | Integer.toUnsignedLong(hashCode());
+        }
+    }
 
     /// @param isFirst is set if no result was kept
     private record Once<R extends @Nullable Object>(
@@ -288,7 +295,7 @@ public final class TransactionCalls {
         // the log keeps the result of a session write, and does not run its repetition
         SessionKey id = place instanceof KeptResult.InMemory memory ? memory.key() : null;
         return local == null || (id != null && digest != null)
-                ? new Call<>(declared, body, deadline).start()
+                ? new Call<>(once.source(), declared, body, deadline).start()
                 : local.<Bytes>start(
                         id,
                         once.source().caller(),
@@ -297,7 +304,7 @@ public final class TransactionCalls {
                                         ? body.apply(new KeyWorkspace(copy))
                                         : resultOf(new KeyWorkspace(copy), once, declared.slots()),
                         CompletableFuture::completedFuture,
-                        left -> new Call<>(declared, body, left).start(),
+                        left -> new Call<>(once.source(), declared, body, left).start(),
                         deadline);
     }
 
@@ -381,12 +388,14 @@ public final class TransactionCalls {
 
     /// One call, which is usually one job.
     private final class Call<R extends @Nullable Object> {
+        private final Source source;
         private final Declared declared;
         private final Function<KeyWorkspace, R> body;
         private final long endNanos;
         private final CompletableFuture<R> result = new CompletableFuture<>();
 
-        Call(Declared declared, Function<KeyWorkspace, R> body, Duration deadline) {
+        Call(Source source, Declared declared, Function<KeyWorkspace, R> body, Duration deadline) {
+            this.source = source;
             this.declared = declared;
             this.body = body;
             endNanos = node.scheduler().nanos() + deadline.toNanos();
@@ -413,13 +422,14 @@ public final class TransactionCalls {
                     node.runner()
                             .run(
                                     new TransactionJob<KeyWorkspace, R>(
-                                            mode,
-                                            declared.firstSlot(),
-                                            declared.slots(),
-                                            declared.reads(),
-                                            WORKSPACE,
-                                            body,
-                                            node.until(endNanos)));
+                                                    mode,
+                                                    declared.firstSlot(),
+                                                    declared.slots(),
+                                                    declared.reads(),
+                                                    WORKSPACE,
+                                                    body,
+                                                    node.until(endNanos))
+                                            .postponedWith(source.turn()));
             var _ = GivingUp.on(job, result);
             var _ =
                     job.whenComplete((value, failure) -> {

@@ -21,6 +21,11 @@ public final class FairQueue<T> {
         return byCaller.isEmpty();
     }
 
+    /// The number of callers that have work.
+    public int callers() {
+        return byCaller.size();
+    }
+
     /// Whether a caller has work.
     public boolean has(long caller) {
         return !byCaller.isEmpty() && byCaller.containsKey(caller);

@@ -15,8 +15,8 @@ public sealed interface CoordinatorInput {
     /// @param readMillis see [Attempt#readMillis()]
     /// @param awaitsResult whether it waits beyond its deadline while its commit is in the log of a
     ///   majority, and only waits for the state machine
-    /// @param caller with whose other transactions it waits after a [Postpone]; [#IN_ORDER] if it
-    ///   is never postponed
+    /// @param caller with whose other transactions it waits for a CPU or for many slots;
+    ///   [#IN_ORDER] if it is never postponed
     record Begin(
             long job,
             int family,

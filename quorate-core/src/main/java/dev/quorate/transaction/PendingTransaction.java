@@ -30,6 +30,9 @@ final class PendingTransaction {
     /// Why it has not ended yet.
     String obstacle = "other transactions use its keys; see `quorate transactions`";
 
+    /// What [PostponedTransactions] counts for it.
+    int admittedSlots;
+
     private int extensions;
 
     PendingTransaction(Begin begin, Age age, long nowNanos) {

@@ -1,61 +1,124 @@
 package dev.quorate.transaction;
 
 import dev.quorate.effect.FairQueue;
+import dev.quorate.transaction.CoordinatorInput.Begin;
+import dev.quorate.types.KeySlot;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
-/// Transactions that have released their locks because the node had no CPU for their bodies (rule
-/// G1). Their callers take turns. The number that may start again in a round is halved after a
-/// round with a postponement, and doubled after one without.
+/// Admission control (rule G1): transactions wait here without locks, and their callers take turns.
+///
+/// - After a body has found no CPU, the number that may start in a round is halved. It is doubled
+///   after each round in which all have found one.
+/// - Large transactions together get only a part of all slots, but each caller can run one.
 final class PostponedTransactions {
-    static final long ROUND_NANOS = 100_000_000;
-
+    private static final long ROUND_NANOS = 100_000_000;
     private static final int FIRST_RATE = 256;
     private static final int RATE_MIN = 2;
 
+    /// A transaction with this many slots is large.
+    private static final int LARGE_SLOTS = 8;
+
+    private static final int ADMITTED_SLOTS_MAX = KeySlot.COUNT / 8;
+
     private final FairQueue<PendingTransaction> waiting = new FairQueue<>();
+    private final Map<Long, Integer> slotsByCaller = new HashMap<>();
+    private long admittedSlots;
     private int rate = FIRST_RATE;
+    private int startsLeft;
     private long roundEndNanos;
-    private boolean hasPostponed;
+    private boolean lacksCpu;
 
-    void postpone(PendingTransaction job, long nowNanos) {
-        if (nowNanos - roundEndNanos >= 10 * ROUND_NANOS && waiting.isEmpty()) {
-            rate = FIRST_RATE;
+    /// Lets a new transaction wait if it must; returns whether it does.
+    boolean offer(PendingTransaction job, long nowNanos) {
+        if (!waiting.has(job.begin.caller()) && admit(job)) {
+            return false;
         }
-        if (waiting.isEmpty()) {
-            roundEndNanos = nowNanos + ROUND_NANOS;
-        }
-        hasPostponed = true;
-        add(job);
-    }
-
-    /// Lets a new transaction wait if others of its caller do; returns whether it does.
-    boolean offer(PendingTransaction job) {
-        boolean waits = waiting.has(job.begin.caller());
-        if (waits) {
-            add(job);
-        }
-        return waits;
-    }
-
-    private void add(PendingTransaction job) {
-        job.obstacle = "the node has no CPU time for its body; send fewer at a time";
+        job.obstacle = "earlier transactions of its caller wait for a CPU or for many locks";
+        beginRoundIfIdle(nowNanos);
         waiting.add(job.begin.caller(), job);
+        return true;
     }
 
-    /// If a round has ended, removes and returns those that may start again, and the late ones.
+    /// Takes a transaction whose body has found no CPU.
+    void awaitCpu(PendingTransaction job, long nowNanos) {
+        release(job);
+        job.obstacle = "the node has no CPU time for its body; send fewer at a time";
+        beginRoundIfIdle(nowNanos);
+        waiting.add(job.begin.caller(), job);
+        lacksCpu = true;
+        startsLeft = 0;
+    }
+
+    /// Takes a transaction that needs more slots than it can get now.
+    void awaitSlots(PendingTransaction job, long nowNanos) {
+        release(job);
+        job.obstacle = "other transactions of its caller lock many slots; send fewer at a time";
+        beginRoundIfIdle(nowNanos);
+        waiting.addFirst(job.begin.caller(), job);
+    }
+
+    private void beginRoundIfIdle(long nowNanos) {
+        if (waiting.isEmpty()) {
+            rate = nowNanos - roundEndNanos >= 10 * ROUND_NANOS ? FIRST_RATE : rate;
+            roundEndNanos = nowNanos + ROUND_NANOS;
+            startsLeft = rate;
+        }
+    }
+
+    /// Counts the slots that a transaction needs now, if there is room for them.
+    boolean admit(PendingTransaction job) {
+        int slots = job.isWide() ? KeySlot.COUNT : job.locks.slots().size();
+        if (slots < LARGE_SLOTS || job.begin.caller() == Begin.IN_ORDER) {
+            return true;
+        }
+        release(job);
+        if (admittedSlots + slots > ADMITTED_SLOTS_MAX
+                && slotsByCaller.containsKey(job.begin.caller())) {
+            return false;
+        }
+        job.admittedSlots = slots;
+        admittedSlots += slots;
+        slotsByCaller.merge(job.begin.caller(), slots, Integer::sum);
+        return true;
+    }
+
+    /// Stops counting the slots of a transaction.
+    void release(PendingTransaction job) {
+        int slots = job.admittedSlots;
+        if (slots > 0) {
+            job.admittedSlots = 0;
+            admittedSlots -= slots;
+            slotsByCaller.computeIfPresent(
+                    job.begin.caller(), (_, sum) -> sum == slots ? null : sum - slots);
+        }
+    }
+
+    /// Removes and returns those that may start, and the late ones.
     List<PendingTransaction> takeDue(long nowNanos) {
-        if (waiting.isEmpty() || nowNanos - roundEndNanos < 0) {
+        if (waiting.isEmpty()) {
             return List.of();
         }
-        roundEndNanos = nowNanos + ROUND_NANOS;
-        rate = Math.clamp(hasPostponed ? rate / 2 : 2L * rate, RATE_MIN, Short.MAX_VALUE);
-        hasPostponed = false;
         List<PendingTransaction> due = new ArrayList<>();
-        waiting.removeIf(job -> job.isLate(nowNanos) && due.add(job));
-        for (int i = 0; i < rate && !waiting.isEmpty(); i++) {
-            due.add(waiting.remove());
-            waiting.endTurn();
+        if (nowNanos - roundEndNanos >= 0) {
+            roundEndNanos = nowNanos + ROUND_NANOS;
+            rate = Math.clamp(lacksCpu ? rate / 2 : 2L * rate, RATE_MIN, Short.MAX_VALUE);
+            startsLeft = rate;
+            lacksCpu = false;
+            waiting.removeIf(job -> job.isLate(nowNanos) && due.add(job));
+        }
+        for (int refused = 0; startsLeft > 0 && refused < waiting.callers(); waiting.endTurn()) {
+            PendingTransaction job = waiting.remove();
+            if (admit(job)) {
+                due.add(job);
+                startsLeft--;
+                refused = 0;
+            } else {
+                waiting.addFirst(job.begin.caller(), job);
+                refused++;
+            }
         }
         return due;
     }

@@ -34,6 +34,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The coordinator's side of one attempt: two-phase locking, the bodies, and then two-phase commit.
@@ -263,7 +264,7 @@ final class RunningAttempt {
             }
             case Ran ran -> ran(ran);
             case CoordinatorInput.Slow slow -> separate(slow.count());
-            case CoordinatorInput.Postpone _ -> postpone();
+            case CoordinatorInput.Postpone _ -> awaitCpu();
             case Failed failed -> {
                 if (failed.divides()) {
                     divide(failed.why());
@@ -276,11 +277,17 @@ final class RunningAttempt {
 
     private void extend(Extend more) {
         boolean isWide = false;
+        boolean isAdmitted = true;
         for (PendingTransaction job : jobs) {
             if (job.id() == more.job()) {
                 job.extend(more.slots());
                 isWide = job.isWide();
+                isAdmitted = coordinator.postponed().admit(job);
             }
+        }
+        if (!isAdmitted) {
+            postpone(coordinator.postponed()::awaitSlots);
+            return;
         }
         if (!wanted.isWhole()) {
             retryLater("it needs whole slots");
@@ -321,13 +328,17 @@ final class RunningAttempt {
     }
 
     /// The run may have got a CPU meanwhile, and its commit may be on its way.
-    private void postpone() {
+    private void awaitCpu() {
         if (phase instanceof Running
                 && jobs.stream().allMatch(job -> job.begin.caller() != Begin.IN_ORDER)) {
-            abandon();
-            port.count(Event.RETRY, 1);
-            jobs.forEach(coordinator::postpone);
+            postpone(coordinator.postponed()::awaitCpu);
         }
+    }
+
+    private void postpone(ObjLongConsumer<PendingTransaction> queue) {
+        abandon();
+        port.count(Event.RETRY, 1);
+        jobs.forEach(job -> queue.accept(job, port.nanos()));
     }
 
     private void keepFirst(int count) {

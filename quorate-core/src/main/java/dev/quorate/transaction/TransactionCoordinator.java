@@ -100,7 +100,7 @@ public final class TransactionCoordinator {
                         job.obstacle = "no leader is known for " + group;
                     }
                 });
-        if (!postponed.offer(job)) {
+        if (!postponed.offer(job, port.nanos())) {
             queue.offer(job);
         }
     }
@@ -207,8 +207,8 @@ public final class TransactionCoordinator {
         timedOut(queue.takeLate(port.nanos()));
     }
 
-    void postpone(PendingTransaction job) {
-        postponed.postpone(job, port.nanos());
+    PostponedTransactions postponed() {
+        return postponed;
     }
 
     Age newAge() {
@@ -268,6 +268,7 @@ public final class TransactionCoordinator {
     void done(List<PendingTransaction> batch, @Nullable Outcome failure) {
         List<Long> ids = batch.stream().map(PendingTransaction::id).toList();
         ids.forEach(jobs::remove);
+        batch.forEach(postponed::release);
         port.count(
                 failure == null
                         ? Event.COMMITTED

@@ -17,6 +17,7 @@ import dev.quorate.types.SlotSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class TransactionCoordinatorTest {
@@ -143,6 +144,44 @@ class TransactionCoordinatorTest {
         pass(100);
         coordinator.flush();
         assertThat(port.open()).hasSize(256);
+    }
+
+    private void beginLarge(long caller, int firstSlot) {
+        coordinator.take(
+                new CoordinatorInput.Begin(
+                        ++lastJob,
+                        1,
+                        0,
+                        firstSlot,
+                        LockSet.of(
+                                SlotSet.of(
+                                        IntStream.range(firstSlot, firstSlot + 1_000).toArray())),
+                        List.of(),
+                        port.nanos + 5_000_000_000L,
+                        /* awaitsResult= */ false,
+                        caller));
+        coordinator.flush();
+    }
+
+    /// Checks rule G1.
+    @Test
+    void largeTransactionsGetAnEighthOfTheSlotsAndEachCallerRunsOne() {
+        IntStream.range(0, 4).forEach(i -> beginLarge(7, i * 1_000));
+        beginLarge(8, 9_000);
+        assertThat(coordinator.queued()).isZero();
+        assertThat(attempts()).isEqualTo(3);
+        coordinator.take(new CoordinatorInput.Cancel(5));
+        coordinator.take(new CoordinatorInput.Cancel(1));
+        pass(1);
+        coordinator.flush();
+        assertThat(attempts()).isEqualTo(4);
+    }
+
+    private long attempts() {
+        return port.proposals.stream()
+                .map(one -> ((TransactionEntry.Lock) one.entry()).attempt().id())
+                .distinct()
+                .count();
     }
 
     @Test

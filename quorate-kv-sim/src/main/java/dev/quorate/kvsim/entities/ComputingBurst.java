@@ -10,11 +10,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// A node with two CPUs begins many transactions whose bodies compute. Rule G1: they must not keep
-/// their locks while they wait for a CPU, and another caller's transaction gets its turn.
+/// their locks while they wait for a CPU, and another caller's transaction gets its turn. The same
+/// holds if they use many undeclared keys.
 ///
 /// @param increment replies with the new count
 record ComputingBurst(SimEntities program, Entity<Long> type, Write<Long> increment) {
     private static final int BODIES = 200;
+    private static final int WIDE_BODIES = 50;
+    private static final int UNDECLARED_KEYS = 35;
     private static final long BODY_NANOS = 40_000_000;
 
     /// The burst takes four seconds.
@@ -63,8 +66,40 @@ record ComputingBurst(SimEntities program, Entity<Long> type, Write<Long> increm
                                 }
                             }
                             node.process().limitCpus(Integer.MAX_VALUE);
+                            useUndeclaredKeys(node);
                             return true;
                         }));
+    }
+
+    /// Each of these transactions ends with a lock on all slots.
+    private void useUndeclaredKeys(SimEntities.Running node) {
+        List<CompletableFuture<Boolean>> burst = new ArrayList<>();
+        for (int i = 0; i < WIDE_BODIES; i++) {
+            String prefix = "wide " + i + " ";
+            burst.add(
+                    node.transactions()
+                            .withDeadline(Duration.ofMinutes(2))
+                            .transactAsync(
+                                    acrossGroups(i),
+                                    tx -> {
+                                        for (int key = 0; key < UNDECLARED_KEYS; key++) {
+                                            var _ = tx.ask(type, prefix + key, increment);
+                                        }
+                                        node.process().sleep(BODY_NANOS);
+                                        return true;
+                                    }));
+        }
+        while (!burst.stream().allMatch(CompletableFuture::isDone)) {
+            requireQuick(
+                    node,
+                    "a small transaction",
+                    () -> node.transactions().transact(acrossGroups(BODIES), _ -> true));
+            node.process().sleep(BODY_NANOS * 5);
+        }
+        burst.forEach(node.process()::join);
+        if (node.entities().ref(type, "wide 0 0").ask(increment) != 2) {
+            throw program.cluster.unsafe("a postponed transaction has not counted once");
+        }
     }
 
     /// Neighbouring vShards belong to different groups.
@@ -79,7 +114,7 @@ record ComputingBurst(SimEntities program, Entity<Long> type, Write<Long> increm
         long nanos = node.process().nanos() - beganNanos;
         if (nanos > DELAY_NANOS_MAX) {
             throw program.cluster.unsafe(
-                    what + " has waited " + nanos / 1_000_000 + " ms behind bodies that compute");
+                    what + " has waited " + nanos / 1_000_000 + " ms behind a burst");
         }
     }
 }

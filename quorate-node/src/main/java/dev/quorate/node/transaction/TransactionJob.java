@@ -109,7 +109,7 @@ public record TransactionJob<W extends Workspace, R extends @Nullable Object>(
                 /* awaitsResult= */ false);
     }
 
-    /// The same job, which releases its locks while the node has no CPU for its body.
+    /// The same job, which waits without locks while the node has no CPU or slots for it.
     public TransactionJob<W, R> postponedWith(long turn) {
         return new TransactionJob<>(
                 mode,

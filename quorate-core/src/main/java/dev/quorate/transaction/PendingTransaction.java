@@ -60,6 +60,10 @@ final class PendingTransaction {
         extensions++;
     }
 
+    int extensions() {
+        return extensions;
+    }
+
     /// Whether its body has asked for further slots so often that it gets whole groups.
     boolean isWide() {
         return extensions > NARROW_EXTENSIONS;

@@ -7,12 +7,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Admission control (rule G1): transactions wait here without locks, and their callers take turns.
 ///
 /// - After a body has found no CPU, the number that may start in a round is halved. It is doubled
 ///   after each round in which all have found one.
-/// - Large transactions together get only a part of all slots, but each caller can run one.
+/// - Large transactions together get only a part of all slots.
+/// - Those that lock all groups exclude each other anyway, so one of them starts at a time.
 final class PostponedTransactions {
     private static final long ROUND_NANOS = 100_000_000;
     private static final int FIRST_RATE = 256;
@@ -21,11 +23,19 @@ final class PostponedTransactions {
     /// A transaction with this many slots is large.
     private static final int LARGE_SLOTS = 8;
 
+    /// An undeclared key counts as so many further slots: all are held while its lock is
+    /// replicated.
+    private static final int UNDECLARED_WEIGHT = 8;
+
     private static final int ADMITTED_SLOTS_MAX = KeySlot.COUNT / 8;
+
+    /// For the first transaction of each caller, so that those of another one do not keep it out.
+    private static final int RESERVED_SLOTS = ADMITTED_SLOTS_MAX / 2;
 
     private final FairQueue<PendingTransaction> waiting = new FairQueue<>();
     private final Map<Long, Integer> slotsByCaller = new HashMap<>();
     private long admittedSlots;
+    private @Nullable PendingTransaction wide;
     private int rate = FIRST_RATE;
     private int startsLeft;
     private long roundEndNanos;
@@ -55,7 +65,7 @@ final class PostponedTransactions {
     /// Takes a transaction that needs more slots than it can get now.
     void awaitSlots(PendingTransaction job, long nowNanos) {
         release(job);
-        job.obstacle = "other transactions of its caller lock many slots; send fewer at a time";
+        job.obstacle = "other transactions of this node lock many slots; send fewer at a time";
         beginRoundIfIdle(nowNanos);
         waiting.addFirst(job.begin.caller(), job);
     }
@@ -70,23 +80,31 @@ final class PostponedTransactions {
 
     /// Counts the slots that a transaction needs now, if there is room for them.
     boolean admit(PendingTransaction job) {
-        int slots = job.isWide() ? KeySlot.COUNT : job.locks.slots().size();
+        int slots = job.locks.slots().size();
         if (slots < LARGE_SLOTS || job.begin.caller() == Begin.IN_ORDER) {
             return true;
         }
         release(job);
-        if (admittedSlots + slots > ADMITTED_SLOTS_MAX
-                && slotsByCaller.containsKey(job.begin.caller())) {
+        slots += UNDECLARED_WEIGHT * job.extensions();
+        if (job.isWide() ? wide != null : !hasRoom(job.begin.caller(), slots)) {
             return false;
         }
+        wide = job.isWide() ? job : wide;
         job.admittedSlots = slots;
         admittedSlots += slots;
         slotsByCaller.merge(job.begin.caller(), slots, Integer::sum);
         return true;
     }
 
+    private boolean hasRoom(long caller, int slots) {
+        return slotsByCaller.containsKey(caller)
+                ? admittedSlots + slots <= ADMITTED_SLOTS_MAX
+                : admittedSlots < ADMITTED_SLOTS_MAX + RESERVED_SLOTS;
+    }
+
     /// Stops counting the slots of a transaction.
     void release(PendingTransaction job) {
+        wide = job.equals(wide) ? null : wide;
         int slots = job.admittedSlots;
         if (slots > 0) {
             job.admittedSlots = 0;

@@ -203,7 +203,10 @@ public final class TransactionCoordinator {
     /// Checks deadlines, and retries. Called every few milliseconds while transactions are running.
     public void tick() {
         List.copyOf(attempts.values()).forEach(RunningAttempt::tick);
-        postponed.takeDue(port.nanos()).forEach(queue::add);
+        for (PendingTransaction job : postponed.takeDue(port.nanos())) {
+            job.age = newAge(); // or the rest of a burst would go before all later transactions
+            queue.add(job);
+        }
         timedOut(queue.takeLate(port.nanos()));
     }
 

@@ -165,16 +165,18 @@ class TransactionCoordinatorTest {
 
     /// Checks rule G1.
     @Test
-    void largeTransactionsGetAnEighthOfTheSlotsAndEachCallerRunsOne() {
+    void largeTransactionsGetAnEighthOfTheSlotsAndOtherCallersAReserve() {
         IntStream.range(0, 4).forEach(i -> beginLarge(7, i * 1_000));
         beginLarge(8, 9_000);
+        beginLarge(9, 10_000);
+        beginLarge(10, 11_000);
         assertThat(coordinator.queued()).isZero();
-        assertThat(attempts()).isEqualTo(3);
+        assertThat(attempts()).isEqualTo(4);
         coordinator.take(new CoordinatorInput.Cancel(5));
         coordinator.take(new CoordinatorInput.Cancel(1));
         pass(1);
         coordinator.flush();
-        assertThat(attempts()).isEqualTo(4);
+        assertThat(attempts()).as("the turn of caller 10").isEqualTo(5);
     }
 
     private long attempts() {

@@ -342,4 +342,25 @@ class ClaimServerTest {
         assertThat(two.call(new ClaimRequest.Members("lock", "report", seen.version(), MINUTE)))
                 .isInstanceOf(ClaimReply.Unavailable.class);
     }
+
+    /// Rule C9: the record of its release may be gone, and the lock would have no holder.
+    @Test
+    void aRequestForATimedLockIsRefusedAfterItsExpiry() {
+        assertThat(
+                        one.call(
+                                        new ClaimRequest.Hold(
+                                                "job", "late", 0, MINUTE, nodes.micros() - 1))
+                                .toString())
+                .contains("after its expiry");
+        assertThat(
+                        one.done(
+                                        new ClaimRequest.Hold(
+                                                "job",
+                                                "next",
+                                                0,
+                                                MINUTE,
+                                                nodes.micros() + 1_000_000))
+                                .id())
+                .isPositive();
+    }
 }

@@ -44,8 +44,9 @@ class DeterminismTest {
                 .isEqualTo(reports(here.toString()));
     }
 
+    /// Sorted, because the runs end in any order.
     private static List<String> reports(String output) {
-        return output.lines().filter(line -> line.startsWith("Report[")).toList();
+        return output.lines().filter(line -> line.startsWith("Report[")).sorted().toList();
     }
 
     private static String inAnotherJvm(String... arguments)

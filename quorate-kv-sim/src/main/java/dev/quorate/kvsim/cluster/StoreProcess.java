@@ -1,6 +1,7 @@
 package dev.quorate.kvsim.cluster;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.effect.FairQueue;
 import dev.quorate.gather.QueryLimits;
 import dev.quorate.kv.client.StoreClients;
 import dev.quorate.kv.transaction.KeyLookup;
@@ -13,7 +14,6 @@ import dev.quorate.node.TransactionClient;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimScheduler;
 import dev.quorate.types.NodeId;
-import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ public final class StoreProcess extends SimScheduler {
     private final Map<ListenerRole, ClientInitializer> listeners =
             new EnumMap<>(ListenerRole.class);
 
-    private final ArrayDeque<Runnable> bodies = new ArrayDeque<>();
+    private final FairQueue<Runnable> bodies = new FairQueue<>();
     private int cpus = Integer.MAX_VALUE;
     private int runningBodies;
     private @Nullable StoreClients clients;
@@ -43,7 +43,8 @@ public final class StoreProcess extends SimScheduler {
         node = new SteppedNode(cluster.id(), id, this, this::post, 0, CommandMix.VSHARDS);
     }
 
-    /// Lets only so many bodies run at a time; the others wait in order.
+    /// Lets only so many bodies run at a time; the callers of the others take turns, as on a real
+    /// node.
     public void limitCpus(int count) {
         cpus = count;
         startBodies();
@@ -51,13 +52,19 @@ public final class StoreProcess extends SimScheduler {
 
     @Override
     public void spawnPreemptible(Runnable operation) {
-        bodies.add(operation);
+        spawnPreemptible(0, operation);
+    }
+
+    @Override
+    public void spawnPreemptible(long caller, Runnable operation) {
+        bodies.add(caller, operation);
         startBodies();
     }
 
     private void startBodies() {
         while (isUp() && runningBodies < cpus && !bodies.isEmpty()) {
             Runnable body = bodies.remove();
+            bodies.endTurn();
             runningBodies++;
             spawn(() -> {
                 try {

@@ -171,6 +171,9 @@ public final class GroupLists {
 
     /// Attempts then release their locks before their bodies have begun (rule G1).
     private void occupyCpus() {
+        if (program.nodes().isEmpty()) {
+            return;
+        }
         program.spawn(_ ->
                 program.call(
                         false,

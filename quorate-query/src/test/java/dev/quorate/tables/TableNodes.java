@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// Five nodes with tables. The second one is a process that can be killed; the others run here.
@@ -53,10 +55,15 @@ public final class TableNodes implements AutoCloseable {
         nodes.forEach(node -> assertThat(node.awaitReady(LIMIT)).isTrue());
     }
 
+    private static final Set<Integer> CHOSEN = ConcurrentHashMap.newKeySet();
+
     /// Free for UDP and TCP, and below the ports of the system and of the other modules' tests.
     public static int freePort() {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(2_000, 6_000);
+            if (!CHOSEN.add(port)) {
+                continue;
+            } // its node may not have bound it yet
             try (var _ = new DatagramSocket(port, InetAddress.getLoopbackAddress());
                     var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return port;

@@ -8,6 +8,7 @@ import dev.quorate.sim.SimCluster;
 import dev.quorate.types.GroupId;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.function.BinaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -63,9 +64,17 @@ record Costs(List<Double> amounts) {
     }
 
     Costs max(Costs other) {
+        return combine(other, Math::max);
+    }
+
+    Costs min(Costs other) {
+        return combine(other, Math::min);
+    }
+
+    private Costs combine(Costs other, BinaryOperator<Double> choice) {
         return new Costs(
                 IntStream.range(0, NAMES.size())
-                        .mapToObj(i -> Math.max(amounts.get(i), other.amounts.get(i)))
+                        .mapToObj(i -> choice.apply(amounts.get(i), other.amounts.get(i)))
                         .toList());
     }
 

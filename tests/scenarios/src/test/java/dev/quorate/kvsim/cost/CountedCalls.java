@@ -65,18 +65,27 @@ final class CountedCalls {
         program.cluster.simulation().run(Duration.ofMinutes(1));
     }
 
+    /// Of several measurements with one name, the lowest counts.
+    ///
     /// @param end closes the client, which then acknowledges its results
     void measure(String name, Call call, Runnable end) {
         // creates the keys, wakes the groups, and lets the client learn their leaders
         run(call, CALLERS, CALLS_UNDER_LOAD);
-        Costs before = after(PAUSE);
-        run(call, 1, CALLS_ALONE);
-        results.put(name + " 1", after(AFTERMATH).perCallSince(before, CALLS_ALONE));
+        // so few calls would show any periodic work of the nodes
+        for (int run = 0; run < 2; run++) {
+            Costs before = after(PAUSE);
+            run(call, 1, CALLS_ALONE);
+            results.merge(
+                    name + " 1", after(AFTERMATH).perCallSince(before, CALLS_ALONE), Costs::min);
+        }
 
-        before = after(PAUSE);
+        Costs before = after(PAUSE);
         run(call, CALLERS, CALLS_UNDER_LOAD);
         end.run();
-        results.put(name + " " + CALLERS, after(AFTERMATH).perCallSince(before, CALLS_UNDER_LOAD));
+        results.merge(
+                name + " " + CALLERS,
+                after(AFTERMATH).perCallSince(before, CALLS_UNDER_LOAD),
+                Costs::min);
     }
 
     private Costs after(Duration time) {

@@ -183,8 +183,11 @@ final class EntityCalls {
     private void measure(CountedCalls calls, String name, CountedCalls.Call call) {
         // its lock session stays with this node
         String seed = "node:" + cluster.simulation().leader(GroupId.METADATA).orElseThrow().value();
-        client = new SimClient(ports, name, 15_000, () -> List.of(seed));
-        calls.measure(name, call, client::stop);
+        // periodic work of the nodes may fall into one of the runs, and does not belong to the call
+        for (int run = 0; run < 2; run++) {
+            client = new SimClient(ports, name + run, 15_000, () -> List.of(seed));
+            calls.measure(name, call, client::stop);
+        }
     }
 
     private static String key(int number) {

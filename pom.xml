@@ -39,6 +39,7 @@
     <module>quorate-app</module>
     <module>tests/scenarios</module>
     <module>tests/tutorial</module>
+    <module>tests/types</module>
     <module>quorate-bench</module>
     <module>quorate-peers</module>
     <module>examples</module>
@@ -68,6 +69,8 @@
     <jimfs.version>1.3.2</jimfs.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jts.version>1.20.0</jts.version>
+    <kotlin.version>2.3.21</kotlin.version>
+    <lombok.version>1.18.48</lombok.version>
     <junit.version>6.1.3</junit.version>
     <lettuce.version>6.8.1.RELEASE</lettuce.version>
     <logback.version>1.6.8</logback.version>

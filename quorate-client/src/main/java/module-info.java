@@ -5,6 +5,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 module dev.quorate.client {
     requires transitive dev.quorate.message;
+    requires static com.fasterxml.jackson.annotation;
     requires static com.fasterxml.jackson.databind;
     requires static tools.jackson.databind;
 

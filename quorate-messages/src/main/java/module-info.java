@@ -4,8 +4,17 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 module dev.quorate.message {
     requires static transitive org.jspecify;
+    requires static com.fasterxml.jackson.annotation;
+    requires static com.fasterxml.jackson.databind;
 
     exports dev.quorate.changes;
     exports dev.quorate.lock;
     exports dev.quorate.message;
+    exports dev.quorate.mapping to
+            dev.quorate.client,
+            dev.quorate.node,
+            dev.quorate.indexes;
+    exports dev.quorate.mapping.jackson2 to
+            dev.quorate.client,
+            dev.quorate.node;
 }

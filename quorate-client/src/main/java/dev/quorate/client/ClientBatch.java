@@ -34,7 +34,7 @@ public final class ClientBatch {
         ClientEntity entity = new ClientEntity(calls, type, key, null);
         return add(
                 message instanceof Read ? entity.read(message) : entity.write(message),
-                NamedJson.replyTypeOf(message.getClass()));
+                calls.replyTypeOf(message));
     }
 
     /// Adds a command to a service whose state is transactional.

@@ -8,6 +8,7 @@ import dev.quorate.client.resp.RespValue;
 import dev.quorate.client.socket.ClientDriver;
 import dev.quorate.message.FailedWriteException;
 import dev.quorate.message.JsonSurrogates;
+import dev.quorate.message.Message;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.UnknownOutcomeException;
 import dev.quorate.message.UnreadableReplyException;
@@ -42,6 +43,30 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
 
     ClientCalls within(Duration other) {
         return new ClientCalls(driver, codecs, other);
+    }
+
+    /// The same for a service, whose commands may have untyped parts.
+    ClientCalls forService() {
+        return new ClientCalls(
+                driver,
+                () ->
+                        codecs.get() instanceof DefaultCodec own
+                                ? new DefaultCodec(own.mappers(), /* allowsUntyped= */ true)
+                                : codecs.get(),
+                deadline);
+    }
+
+    /// The type of a message's reply.
+    ///
+    /// @throws IllegalArgumentException if the codec could not read it
+    Type replyTypeOf(Message<?> message) {
+        return decodable(NamedJson.replyTypeOf(message.getClass()));
+    }
+
+    /// Returns a type that the codec can read.
+    Type decodable(Type reply) {
+        codecs.get().requireDecodable(reply);
+        return reply;
     }
 
     /// Refuses a text that UTF-8 would turn into another one.

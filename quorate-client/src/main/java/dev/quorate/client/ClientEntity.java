@@ -42,13 +42,13 @@ public final class ClientEntity implements Recipient {
 
     @Override
     public <R extends @Nullable Object> R ask(Message<R> message) {
-        Type reply = NamedJson.replyTypeOf(message.getClass());
+        Type reply = calls.replyTypeOf(message);
         return calls.decode(calls.call(commandOf(message)), reply);
     }
 
     @Override
     public <R extends @Nullable Object> CompletableFuture<R> askAsync(Message<R> message) {
-        Type reply = NamedJson.replyTypeOf(message.getClass());
+        Type reply = calls.replyTypeOf(message);
         return calls.<R>callAsync(() -> commandOf(message), json -> calls.<R>decode(json, reply));
     }
 
@@ -68,7 +68,7 @@ public final class ClientEntity implements Recipient {
 
     /// Like [#ask], and also returns the position from which changes can be watched.
     public <R extends @Nullable Object> Reading<R> askWithPosition(Read<R> message) {
-        return readWithPosition(message, NamedJson.replyTypeOf(message.getClass()));
+        return readWithPosition(message, calls.replyTypeOf(message));
     }
 
     <R extends @Nullable Object> Reading<R> readWithPosition(@Nullable Object message, Type reply) {

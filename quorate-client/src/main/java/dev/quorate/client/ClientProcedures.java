@@ -18,13 +18,13 @@ public final class ClientProcedures {
 
     /// Runs the transaction or query that the nodes have registered for this message.
     public <R extends @Nullable Object> R call(Message<R> message) {
-        Type reply = NamedJson.replyTypeOf(message.getClass());
+        Type reply = calls.replyTypeOf(message);
         return calls.decode(calls.call(commandOf(message)), reply);
     }
 
     /// Like [#call], without blocking.
     public <R extends @Nullable Object> CompletableFuture<R> callAsync(Message<R> message) {
-        Type reply = NamedJson.replyTypeOf(message.getClass());
+        Type reply = calls.replyTypeOf(message);
         return calls.<R>callAsync(() -> commandOf(message), json -> calls.<R>decode(json, reply));
     }
 

@@ -70,7 +70,8 @@ public final class ClientService<A extends @Nullable Object> {
     }
 
     ClientEntity at(String key) {
-        return new ClientEntity(calls, name, key, null);
+        calls.decodable(answers);
+        return new ClientEntity(calls.forService(), name, key, null);
     }
 
     Type answers() {

@@ -15,4 +15,10 @@ public interface MessageCodec {
     ///
     /// @throws IllegalArgumentException if the JSON is no such value
     @Nullable Object decode(String json, Type type);
+
+    /// Checks the type of a reply before its message is sent, so that no write is applied whose
+    /// reply cannot be read.
+    ///
+    /// @throws IllegalArgumentException if [#decode] cannot read such values
+    default void requireDecodable(Type type) {}
 }

@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.Month;
 import java.time.OffsetDateTime;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +27,14 @@ class MessageJsonTest {
     private final MessageCodec codec;
 
     MessageJsonTest(int jackson) {
-        codec = jackson == 2 ? new JacksonMessages() : new Jackson3Messages();
+        codec = codecOf(jackson);
+    }
+
+    private static MessageCodec codecOf(int jackson) {
+        return new DefaultCodec(
+                new MapperChoice(
+                        List.of(jackson == 2 ? new Jackson2Mapper() : new Jackson3Mapper())),
+                /* allowsUntyped= */ false);
     }
 
     sealed interface Reason {}
@@ -111,12 +121,47 @@ class MessageJsonTest {
                         LocalDate.EPOCH,
                         OffsetDateTime.parse("2026-01-01T00:00:00+02:00"),
                         Map.of(7, new Closed()));
-        String json = new JacksonMessages().encode(value);
+        String json = codecOf(2).encode(value);
 
         assertThat(codec.encode(value)).isEqualTo(json);
         assertThat(codec.decode(json, Everything.class))
                 .usingRecursiveComparison()
                 .isEqualTo(value);
         assertThat(codec.decode("{}", Missing.class)).isEqualTo(new Missing(0, Optional.empty()));
+    }
+
+    record Sku(String code) {}
+
+    record Put(Map<Sku, Long> items, Month month, EnumSet<Colour> colours) {}
+
+    @tools.jackson.databind.annotation.JsonNaming(
+            tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy.class)
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Account(long creditLimit) {}
+
+    record Untyped(Object value) {}
+
+    interface Unknown {}
+
+    @Test
+    void keysAndNamesAreThoseOfTheNodes() {
+        Put put = new Put(Map.of(new Sku("A"), 1L), Month.MAY, EnumSet.of(Colour.RED));
+        assertThat(codec.encode(put)).contains("{\"{\\\"code\\\":\\\"A\\\"}\":1}", "\"MAY\"");
+        assertThat(codec.decode("{\"creditLimit\":500}", Account.class))
+                .isEqualTo(new Account(500));
+    }
+
+    @Test
+    void aRenamedFieldOfAReplyIsNotFilledWithADefault() {
+        assertThatThrownBy(() -> codec.decode("{\"limit\":500}", Account.class))
+                .hasMessageContainingAll("creditLimit", "limit");
+    }
+
+    @Test
+    void whatWouldChangeOrCouldNotBeReadIsRefusedBeforeItIsSent() {
+        assertThatThrownBy(() -> codec.encode(new Untyped(5L)))
+                .hasMessageContaining("Untyped.value");
+        assertThatThrownBy(() -> codec.requireDecodable(Unknown.class))
+                .hasMessageContaining("cannot create");
     }
 }

@@ -66,6 +66,9 @@ public record BackupManifest(
                 && ClusterFeature.ANY_TEXT_IN_STATES.isIn(clusterVersion)) {
             formats.add("services of cluster version 6");
         }
+        if (ofMachines.contains("services") && ClusterFeature.EXACT_JSON.isIn(clusterVersion)) {
+            formats.add("services of cluster version 7");
+        }
         return List.copyOf(formats);
     }
 

@@ -125,4 +125,28 @@ public interface Codec<T extends @Nullable Object> {
     default Codec<T> deterministic() {
         return this;
     }
+
+    /// The same variant of the format that replicas use in a cluster version. Before version 7,
+    /// JSON leaves out some fields, and changes some keys of maps.
+    ///
+    /// @hidden
+    default Codec<T> inClusterVersion(int version) {
+        return this;
+    }
+
+    /// Whether every value is known to be decoded as it was encoded, so that none needs a check.
+    ///
+    /// @hidden
+    default boolean isLossless() {
+        return true;
+    }
+
+    /// Compares a value with its decoded copy.
+    ///
+    /// @param allowsUntyped whether a part that is declared as `Object` may change its class
+    /// @return the first field that differs, and the remedy; empty if none does
+    /// @hidden
+    default String difference(T written, T read, boolean allowsUntyped) {
+        return "";
+    }
 }

@@ -13,14 +13,20 @@ public final class DataVersion {
     /// The state is read with [Codec#withAnyText]. Set only together with [#STRICT].
     private static final int ANY_TEXT = 1 << 28;
 
-    private static final int FLAGS = STRICT | ANY_TEXT;
+    /// See [ClusterFeature#EXACT_JSON]. Set only together with the other flags.
+    private static final int EXACT = 1 << 27;
+
+    private static final int FLAGS = STRICT | ANY_TEXT | EXACT;
 
     private DataVersion() {}
 
     /// The field for a new command that needs a version of its service.
     public static int of(int serviceVersion, int clusterVersion) {
-        if (ClusterFeature.ANY_TEXT_IN_STATES.isIn(clusterVersion)) {
+        if (ClusterFeature.EXACT_JSON.isIn(clusterVersion)) {
             return serviceVersion | FLAGS;
+        }
+        if (ClusterFeature.ANY_TEXT_IN_STATES.isIn(clusterVersion)) {
+            return serviceVersion | STRICT | ANY_TEXT;
         }
         if (ClusterFeature.STRICT_SERVICE_DATA.isIn(clusterVersion)) {
             return serviceVersion | STRICT;
@@ -31,7 +37,8 @@ public final class DataVersion {
     }
 
     /// The variant of a codec for a command with this field.
-    public static <C> Codec<C> codec(Codec<C> commands, int field) {
+    public static <C> Codec<C> codec(Codec<C> latest, int field) {
+        Codec<C> commands = latest.inClusterVersion(clusterVersion(field));
         if (isStrict(field)) {
             return commands.strict();
         }
@@ -51,6 +58,9 @@ public final class DataVersion {
     }
 
     static int clusterVersion(int field) {
+        if ((field & EXACT) != 0) {
+            return ClusterVersion.V7;
+        }
         if (isStrict(field)) {
             return hasAnyText(field) ? ClusterVersion.V6 : ClusterVersion.V5;
         }

@@ -48,6 +48,11 @@ public final class DetachedKey {
                 ((MovableState<?, ?, ?, S>) key.typed.state()).add(states.decode(encoded));
                 return key;
             }
+
+            @Override
+            public Codec<DetachedKey> inClusterVersion(int version) {
+                return codec(service, states.inClusterVersion(version));
+            }
         };
     }
 

@@ -456,7 +456,7 @@ final class HostedService {
             if (DataVersion.isStrict(needed)) {
                 timer.reset(); // until now it has depended on when this replica was loaded
             }
-        } else if (DataVersion.hasAnyText(needed) && !DataVersion.hasAnyText(version)) {
+        } else if (DataVersion.clusterVersion(needed) > DataVersion.clusterVersion(version)) {
             state = state.in(needed);
         }
         version = DataVersion.merge(version, needed);

@@ -44,20 +44,24 @@ record TypedState<
 
     /// The same instance, with the format of states that a [DataVersion] demands.
     TypedState<C, Q, A, S> in(int version) {
-        return DataVersion.isStrict(version)
-                ? new TypedState<>(
-                        name,
-                        state,
-                        new Service.Codecs<>(
-                                codecs.command(),
-                                codecs.query(),
-                                codecs.answer(),
-                                DataVersion.hasAnyText(version)
-                                        ? codecs.state().strict().withAnyText()
-                                        : codecs.state().strict()),
-                        factory,
-                        onShared)
-                : this;
+        int clusterVersion = DataVersion.clusterVersion(version);
+        Codec<S> states = codecs.state().inClusterVersion(clusterVersion);
+        if (DataVersion.isStrict(version)) {
+            states =
+                    DataVersion.hasAnyText(version)
+                            ? states.strict().withAnyText()
+                            : states.strict();
+        }
+        return new TypedState<>(
+                name,
+                state,
+                new Service.Codecs<>(
+                        codecs.command(),
+                        codecs.query(),
+                        codecs.answer().inClusterVersion(clusterVersion),
+                        states),
+                factory,
+                onShared);
     }
 
     int version() {

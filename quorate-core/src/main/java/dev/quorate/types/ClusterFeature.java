@@ -167,7 +167,12 @@ public enum ClusterFeature {
 
     /// Clusters that keep all vShards in one group until it is too large. An earlier release would
     /// not spread them, nor recover one that was founded so.
-    COMPACT_LAYOUT(ClusterVersion.V7);
+    COMPACT_LAYOUT(ClusterVersion.V7),
+    /// JSON that keeps fields such as `eTag`, and keys of maps that have their own `toString`, in
+    /// the commands and states of services. Before, these return changed.
+    EXACT_JSON(ClusterVersion.V7),
+    /// The removal of a deleted type's idempotency keys. Before, they stay until they expire.
+    DELETED_RESULTS(ClusterVersion.V7);
 
     private final int since;
 

@@ -6,6 +6,7 @@ import dev.quorate.entity.Entity;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.StoreMachine;
+import dev.quorate.kvsim.entities.DeletedType;
 import dev.quorate.kvsim.entities.GroupLists;
 import dev.quorate.kvsim.entities.LaneBursts;
 import dev.quorate.kvsim.entities.RandomEntity;
@@ -41,7 +42,10 @@ public enum EffectScenario implements CountingScenario {
     EFFECTS_GROUP,
 
     /// [LaneBursts] instead: callers take turns (rule G1).
-    EFFECTS_BURST;
+    EFFECTS_BURST,
+
+    /// [DeletedType] instead: a retired type is deleted with all that belongs to it.
+    EFFECTS_DELETION;
 
     @Override
     public String label() {
@@ -55,6 +59,7 @@ public enum EffectScenario implements CountingScenario {
             case EFFECTS_SLOT -> new SlotLedgers(cluster).play();
             case EFFECTS_GROUP -> new GroupLists(cluster).play();
             case EFFECTS_BURST -> new LaneBursts(cluster).play();
+            case EFFECTS_DELETION -> new DeletedType(cluster).play();
         };
     }
 

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// The leader runs a handler, and replicates what it has changed. A handler may run several times,
 /// of which exactly one counts: it may use clocks and random numbers, but should not act on other
 /// systems. Values are stored as JSON; see [dev.quorate.node.Json] for the types. Methods throw an
-/// [EntityException] for other ones.
+/// [EntityException] for other ones, and for a value or message that would return changed in any
+/// field. Fields that are `transient` or have `@JsonIgnore` do not count.
 ///
 /// Wrap a generic value such as `List<Order>` in a record. A `Set` or `Map` is stored sorted, so
 /// that all replicas have equal bytes; declare a `SequencedSet` or `SequencedMap` to keep your own

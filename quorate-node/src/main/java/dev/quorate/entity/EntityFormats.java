@@ -44,6 +44,11 @@ public final class EntityFormats {
         this.changes = changes;
     }
 
+    /// Whether they have no further modules of Jackson.
+    public boolean isStandard() {
+        return !json.hasModules();
+    }
+
     /// How the formats differ on purpose from those of earlier programs.
     EntityType.Changes changes() {
         return changes;
@@ -68,7 +73,13 @@ public final class EntityFormats {
                             + type.getName()
                             + ", whose type arguments are not known: wrap it in a record");
         }
-        return StoredType.of(what, codec(typeOf(type), what).strict(), EntityLimits.VALUE_BYTES);
+        Codec<Object> codec = codec(typeOf(type), what).strict();
+        String loss = JsonFormats.lossOf(codec);
+        if (!loss.isEmpty()) {
+            throw new EntityException(
+                    EntityException.Kind.UNSTORABLE, "cannot be stored as JSON: " + loss);
+        }
+        return StoredType.of(what, codec, EntityLimits.VALUE_BYTES);
     }
 
     /// The format of the replies to a class of messages.
@@ -94,8 +105,10 @@ public final class EntityFormats {
             throw new EntityException(
                     EntityException.Kind.UNSTORABLE,
                     refused.getMessage()
-                            + ". Classes that need a module of Jackson, as Kotlin's do, get it from"
-                            + " Entity.of",
+                            + (isStandard()
+                                    ? ". Classes that need a module of Jackson, as Kotlin's do, get"
+                                            + " it from Entity.of"
+                                    : ""),
                     refused);
         }
     }

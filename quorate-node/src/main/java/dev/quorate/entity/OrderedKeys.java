@@ -77,7 +77,8 @@ record OrderedKeys(BiConsumer<Object, BytesWriter> writer, Function<ByteBuffer, 
             throw new IllegalArgumentException(
                     type.getName()
                             + " cannot be a sorted key: use String, Long, Integer, Boolean,"
-                            + " Instant, LocalDate, Duration, UUID, byte[], or a record of these");
+                            + " Instant, LocalDate, Duration, UUID, byte[], or a record of these;"
+                            + " in Kotlin, a @JvmRecord");
         }
         List<RecordComponent> components = List.of(type.getRecordComponents());
         List<OrderedKeys> parts =

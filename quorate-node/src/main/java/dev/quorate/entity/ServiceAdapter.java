@@ -60,6 +60,17 @@ public final class ServiceAdapter<C, Q extends @Nullable Object, A extends @Null
         }
 
         @Override
+        public Codec<M> inClusterVersion(int version) {
+            return new Wrapped<M, T>(content.inClusterVersion(version), wrap, unwrap);
+        }
+
+        @Override
+        public String difference(M written, M read, boolean allowsUntyped) {
+            return content.difference(
+                    unwrap.apply(written), unwrap.apply(read), /* allowsUntyped= */ true);
+        }
+
+        @Override
         public int versionOf(M message) {
             return content.versionOf(unwrap.apply(message));
         }

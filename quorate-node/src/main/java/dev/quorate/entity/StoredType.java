@@ -3,9 +3,11 @@ package dev.quorate.entity;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.boundary.UserCode;
+import dev.quorate.mapping.jackson2.Jackson2Mapping;
 import dev.quorate.node.json.NumberTooLarge;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -35,16 +37,34 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
         }
     }
 
-    /// Also checks that it can be decoded: a stored value that cannot would stop all replicas.
+    /// Also checks that it is decoded unchanged.
     public Bytes encodeVerified(@Nullable Object value) {
-        return verified(value, encode(value));
+        return verified(value, encode(value), /* allowsUntyped= */ false);
+    }
+
+    /// Encodes a reply, or the reason of a refusal. It is checked only if its type can lose
+    /// anything.
+    public Bytes encodeReply(@Nullable Object reply) {
+        Bytes encoded = encode(reply);
+        return reply == null || codec.isLossless()
+                ? encoded
+                : verified(reply, encoded, /* allowsUntyped= */ true);
+    }
+
+    /// The format for handlers that run on every replica, whose results must stay those of the
+    /// releases before cluster version 6.
+    public StoredType inLog() {
+        return new StoredType(
+                what, codec.inClusterVersion(ClusterFeature.ENTITIES.since()), bytesMax);
     }
 
     /// Like [#encodeVerified], with the limits of a message that is about to be sent.
     public Bytes encodeRequest(Object message) {
         try {
             return verified(
-                    message, EntityLimits.require(codec.encodeRequest(message), bytesMax, what));
+                    message,
+                    EntityLimits.require(codec.encodeRequest(message), bytesMax, what),
+                    /* allowsUntyped= */ false);
         } catch (NumberTooLarge tooLarge) {
             throw new EntityException(
                     EntityException.Kind.TOO_LARGE,
@@ -55,9 +75,18 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
         }
     }
 
-    private Bytes verified(@Nullable Object value, Bytes encoded) {
+    private Bytes verified(@Nullable Object value, Bytes encoded, boolean allowsUntyped) {
         try {
-            Objects.requireNonNull(codec.decode(encoded), "it is null");
+            String difference =
+                    codec.difference(
+                            value,
+                            Objects.requireNonNull(codec.decode(encoded), "it is null"),
+                            allowsUntyped);
+            if (!difference.isEmpty()) {
+                throw new EntityException(
+                        EntityException.Kind.UNSTORABLE,
+                        what + " cannot be stored and read again: " + difference);
+            }
             return encoded;
         } catch (RuntimeException failure) {
             throw unstorable(value, failure);
@@ -71,14 +100,23 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
         UserCode.requireDeterministic(ClassUtil.getRootCause(failure));
         return new EntityException(
                 EntityException.Kind.UNSTORABLE,
-                what
-                        + " cannot be stored and read again: "
-                        + (value == null
-                                ? "it is null"
-                                : "check this "
-                                        + value.getClass().getSimpleName()
-                                        + ", and name a sealed type in Entity.of or Sorted.of"),
+                what + " cannot be stored and read again: " + whyUnstorable(value, failure),
                 failure);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the same variant
+    private String whyUnstorable(@Nullable Object value, RuntimeException failure) {
+        if (value == null) {
+            return "it is null";
+        }
+        String check = "check this " + value.getClass().getSimpleName();
+        // in a log, the text must be equal on all replicas, whatever their Jackson and JVM
+        return inLog().codec() == codec || failure.getMessage() == null
+                ? check + ", and name a sealed type in Entity.of or Sorted.of"
+                : check
+                        + Jackson2Mapping.placeOf(failure.getCause())
+                        + ", which "
+                        + failure.getMessage().replaceFirst("(?s)^(.{300}).+", "$1…");
     }
 
     /// Decodes a stored value or a logged message.

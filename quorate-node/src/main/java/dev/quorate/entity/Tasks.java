@@ -3,7 +3,10 @@ package dev.quorate.entity;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The handlers of the tasks that entities start. Every node registers the same ones: see
 /// [dev.quorate.node.Quorate#register(Tasks)]. Immutable.
@@ -16,6 +19,7 @@ public final class Tasks {
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
     private final Map<String, Definition> byName;
+    private final Set<String> allowed;
 
     /// One class of tasks.
     ///
@@ -28,13 +32,14 @@ public final class Tasks {
         }
     }
 
-    private Tasks(Map<String, Definition> byName) {
+    private Tasks(Map<String, Definition> byName, Set<String> allowed) {
+        this.allowed = allowed;
         this.byName = Collections.unmodifiableMap(byName);
     }
 
     /// No handlers yet.
     public static Tasks of() {
-        return new Tasks(Map.of());
+        return new Tasks(Map.of(), Set.of());
     }
 
     /// Handles a class of tasks, or a sealed interface. Its simple name is stored with each task.
@@ -64,7 +69,7 @@ public final class Tasks {
                         concurrency,
                         timeout,
                         (task, input) -> handler.run(task, type.cast(input)));
-        return and(new Tasks(Map.of(EntityType.requireName(added.name()), added)));
+        return and(new Tasks(Map.of(EntityType.requireName(added.name()), added), Set.of()));
     }
 
     /// These handlers and further ones.
@@ -76,7 +81,25 @@ public final class Tasks {
                         "two classes of tasks have the name " + name + ": rename one");
             }
         });
-        return new Tasks(all);
+        return new Tasks(
+                all,
+                Stream.concat(allowed.stream(), further.allowed.stream())
+                        .collect(Collectors.toUnmodifiableSet()));
+    }
+
+    /// Accepts a change of a task's class that the node would refuse, because no such task waits,
+    /// or you know that this program reads those that do correctly.
+    ///
+    /// @param path as in the refusal, such as `task Charge.price`
+    public Tasks allowChange(String path) {
+        return and(new Tasks(Map.of(), Set.of(path)));
+    }
+
+    /// The paths of [#allowChange].
+    ///
+    /// @hidden
+    public Set<String> allowedChanges() {
+        return allowed;
     }
 
     /// The classes by name.

@@ -22,7 +22,9 @@ import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.Outcomes;
 import dev.quorate.node.call.ProgramShapes;
 import dev.quorate.node.identity.GroupZero;
+import dev.quorate.query.ScanOperation;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import java.time.Duration;
 import java.util.List;
@@ -43,10 +45,12 @@ public final class EntityClient {
     /// Every request ends at its own deadline; this covers a node that has failed.
     private static final Duration GRACE = Duration.ofSeconds(30);
 
-    /// Limits of [#deleteSome]: entities in all, and at a time.
+    /// Limits of [#deleteSome]: rows in all and at a time, and its rounds for other rows than
+    /// entities.
     private static final int DELETED_MAX = 5_000;
 
     private static final int DELETING_MAX = 250;
+    private static final int ROUNDS_MAX = 4;
 
     final Cluster cluster;
     final ClientNode node;
@@ -113,11 +117,12 @@ public final class EntityClient {
     /// @return whether it existed
     public boolean delete(String type, String key) {
         EntityLimits.requireKey(key, "the key of an entity");
-        return await(deleteAsync(type, key), Shards.DEFAULT_DEADLINE);
+        return await(deleteAsync(type, key, ""), Shards.DEFAULT_DEADLINE);
     }
 
-    private CompletableFuture<Boolean> deleteAsync(String type, String key) {
-        EntityRequest request = new EntityRequest.Delete(EntityType.requireName(type), key);
+    private CompletableFuture<Boolean> deleteAsync(String type, String key, String idempotencyKey) {
+        EntityRequest request =
+                new EntityRequest.Delete(EntityType.requireName(type), key, idempotencyKey);
         var _ = host();
         return session.submit(
                         KeySlot.vshardOfSlot(request.slot()),
@@ -133,30 +138,30 @@ public final class EntityClient {
                         });
     }
 
-    /// Removes some entities of a retired type. If it has none, the cluster forgets its shape.
+    /// What [#deleteSome] has removed.
     ///
-    /// @return how many there were
+    /// @param others idempotency keys, tasks and messages
+    public record Deleted(int entities, int others) {}
+
+    /// Removes some of what belongs to a retired type: its entities, its idempotency keys, what
+    /// waits in its outboxes, and the messages to it. If nothing is left, the cluster forgets its
+    /// shape.
+    ///
     /// @throws IllegalArgumentException if a node hosts the type
-    public int deleteSome(String type) {
+    public Deleted deleteSome(String type) {
         if (host().types().containsKey(type)
                 || new HostedServices(zero.view()).isHostedAnywhere(type)) {
             throw new IllegalArgumentException(
                     "entity %s is still hosted: first deploy a program with Entities.retire(\"%1$s\") on all nodes"
                             .formatted(type));
         }
-        List<String> keys;
-        try (Stream<Map.Entry<String, Bytes>> all =
-                queries().stream(host().keys(), EntityType.requireName(type))) {
-            keys = all.limit(DELETED_MAX).map(Map.Entry::getKey).toList();
+        int entities = deleteListed(host().keys(), type);
+        int others = entities > 0 ? 0 : deleteOthers(type);
+        // callers of 0.3.0 stop at the first reply without entities
+        for (int round = 1; others > 0 && round < ROUNDS_MAX; round++) {
+            others = deleteOthers(type);
         }
-        for (List<String> some :
-                keys.stream().gather(Gatherers.windowFixed(DELETING_MAX)).toList()) {
-            some.stream()
-                    .map(key -> deleteAsync(type, key))
-                    .toList()
-                    .forEach(one -> await(one, Shards.DEFAULT_DEADLINE));
-        }
-        if (keys.isEmpty() && ProgramShapes.isStored(zero.view(), type)) {
+        if (entities + others == 0 && ProgramShapes.isStored(zero.view(), type)) {
             Bytes entry = MetadataCodec.encode(ProgramShapes.removal(type));
             var _ =
                     Outcomes.applied(
@@ -164,7 +169,36 @@ public final class EntityClient {
                                     zero.submit(entry, Shards.DEFAULT_DEADLINE),
                                     Shards.DEFAULT_DEADLINE));
         }
-        return keys.size();
+        return new Deleted(entities, others);
+    }
+
+    private int deleteOthers(String type) {
+        int items =
+                outbox != null && ClusterFeature.OUTBOX.isIn(cluster.version())
+                        ? outbox.dropSome(type)
+                        : 0;
+        return items
+                + (ClusterFeature.DELETED_RESULTS.isIn(cluster.version())
+                        ? deleteListed(host().keptResults(), type)
+                        : 0);
+    }
+
+    /// @param listing gives keys, each with an idempotency key or nothing
+    private int deleteListed(
+            ScanOperation<?, String, Map.Entry<String, Bytes>> listing, String type) {
+        List<Map.Entry<String, Bytes>> rows;
+        try (Stream<Map.Entry<String, Bytes>> all =
+                queries().stream(listing, EntityType.requireName(type))) {
+            rows = all.limit(DELETED_MAX).toList();
+        }
+        for (List<Map.Entry<String, Bytes>> some :
+                rows.stream().gather(Gatherers.windowFixed(DELETING_MAX)).toList()) {
+            some.stream()
+                    .map(row -> deleteAsync(type, row.getKey(), row.getValue().toUtf8()))
+                    .toList()
+                    .forEach(one -> await(one, Shards.DEFAULT_DEADLINE));
+        }
+        return rows.size();
     }
 
     /// Some keys of a type whose timers fail. The type need not be hosted.

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
 ///   behind a declared `Map` loads as such, but `load` must restore a custom comparator or access
 ///   order.
 /// - The keys of maps may be strings, numbers, enums, times, records, sealed interfaces and lists.
-/// - `Object`, `Number` and fields that Jackson cannot see get a warning, because a `Long` may
-///   return as an `Integer`.
-/// - A command or state that would load differently is refused: a subclass behind a declared class,
-///   a list with two getters, or a getter that changes its field's value.
+/// - `Object` and `Number` get a warning, because a `Long` may return as an `Integer`. So do fields
+///   that Jackson cannot see.
+/// - A command is refused if any other field would return changed. So is a state with a subclass
+///   behind a declared class, a list with two getters, or a getter that changes its field's value.
 /// - A mutable object or collection in two places of a state loads as two. The save succeeds, and
 ///   `health` reports it. Save it once, make it immutable, or use `@JsonIdentityInfo`.
 ///

@@ -80,6 +80,7 @@ import org.jspecify.annotations.Nullable;
 public final class Quorate implements Cluster, AutoCloseable {
     private static final Duration SINGLE_READY = Duration.ofSeconds(30);
     private static final Duration READY_POLL = Duration.ofMillis(50);
+    private static final Duration SHAPES_WAIT = Duration.ofSeconds(2);
     private static final int SINGLE_GROUPS = 4;
     private static final String SINGLE_SEGMENT = "16MiB";
 
@@ -398,12 +399,24 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// is retried.
     ///
     /// @throws IllegalStateException if this node hosts no entities
+    /// @throws dev.quorate.entity.EntityException if a class cannot be stored
+    /// @throws StartRefused if a class has changed, so that it would misread waiting tasks. The
+    ///   node then stops
     public void register(Tasks tasks) {
         entities.outbox()
                 .orElseThrow(() ->
                         new IllegalStateException(
                                 "only entities start tasks: start this node with Entities.of"))
                 .register(tasks);
+        // a task that starts before its shape is stored would not be protected from the next
+        // program
+        Scheduler clock = gateway.scheduler();
+        long untilNanos = clock.nanos() + SHAPES_WAIT.toNanos();
+        while (!parts.serviceUpgrade().hasStoredShapes()
+                && clock.nanos() - untilNanos < 0
+                && !Thread.currentThread().isInterrupted()) {
+            clock.sleep(SHAPES_WAIT.toNanos() / 200);
+        }
     }
 
     /// What a listener needs for the calls of clients.

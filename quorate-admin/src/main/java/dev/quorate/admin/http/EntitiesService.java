@@ -36,7 +36,15 @@ public final class EntitiesService implements HttpService {
     public record EntityDocument(String json) {}
 
     /// The number of entities that a request has removed.
-    public record DeletedDocument(int deleted) {}
+    ///
+    /// @param others the idempotency keys, tasks and messages that it has found; the type is gone
+    ///   when both are 0
+    public record DeletedDocument(int deleted, int others) {
+        /// Only entities.
+        public DeletedDocument(int deleted) {
+            this(deleted, 0);
+        }
+    }
 
     /// Timers that fail, by key.
     public record FailedTimersDocument(List<FailedTimer> timers) {}
@@ -107,10 +115,9 @@ public final class EntitiesService implements HttpService {
 
     private DeletedDocument deleteSome(AdminRequests.EntityTypeSelection which) throws IOException {
         String type = typeOf(which);
-        return new DeletedDocument(
-                attempt(
-                        "Not all entities are deleted",
-                        () -> node.entityClient().deleteSome(type)));
+        var removed =
+                attempt("Not all entities are deleted", () -> node.entityClient().deleteSome(type));
+        return new DeletedDocument(removed.entities(), removed.others());
     }
 
     private FailedTimersDocument failedTimers(AdminRequests.EntityTypeSelection which)

@@ -57,7 +57,9 @@ public final class EntityCommand implements Callable<Integer> {
 
     @Option(
             names = "--delete-all",
-            description = "Removes all entities of a TYPE that no node hosts any more.")
+            description =
+                    "Removes a TYPE that no node hosts any more: its entities, idempotency keys and"
+                            + " tasks, and the messages to it.")
     private boolean deletesAll;
 
     @Override
@@ -105,14 +107,13 @@ public final class EntityCommand implements Callable<Integer> {
             options.print(done, done.deleted() == 0 ? "There is no such entity.\n" : "Deleted.\n");
         } else {
             int total = 0;
-            int deleted;
+            EntitiesService.DeletedDocument some;
             do {
-                deleted =
+                some =
                         options.first((client, node) ->
-                                        client.call(node, AdminApi.ENTITIES_DELETE, selection))
-                                .deleted();
-                total += deleted;
-            } while (deleted > 0);
+                                client.call(node, AdminApi.ENTITIES_DELETE, selection));
+                total += some.deleted();
+            } while (some.deleted() + some.others() > 0);
             options.print(
                     new EntitiesService.DeletedDocument(total),
                     "Deleted entities: " + total + ".\n");

@@ -90,9 +90,13 @@ record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long micros) {
         }
     }
 
-    /// Removes an entity; the reply says whether it existed.
-    Ending delete(EntityName name) {
-        return ended(new EntityResult.Value(Bytes.utf8(Boolean.toString(writes().delete(name)))));
+    /// Removes an entity, or one of its kept results; the reply says whether it existed.
+    Ending delete(EntityName name, String idempotencyKey) {
+        boolean existed =
+                idempotencyKey.isEmpty()
+                        ? writes().delete(name)
+                        : writes().forget(name.result(idempotencyKey));
+        return ended(new EntityResult.Value(Bytes.utf8(Boolean.toString(existed))));
     }
 
     Ending fire(EntityName name) {

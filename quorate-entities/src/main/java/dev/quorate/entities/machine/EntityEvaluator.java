@@ -429,7 +429,9 @@ final class EntityEvaluator implements EffectEvaluator {
         }
         return message.request() instanceof EntityRequest.Call call
                 ? run.write(call)
-                : run.delete(started.name());
+                : run.delete(
+                        started.name(),
+                        ((EntityRequest.Delete) message.request()).idempotencyKey());
     }
 
     private LaneCall.View viewOf(UsedSlots slots) {

@@ -45,6 +45,13 @@ final class EntityQueries {
                     EntityName::failedTimersOf,
                     (_, head, _) -> Objects.requireNonNull(head.value()));
 
+    /// See [EntityHost#keptResults].
+    static final ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> KEPT_RESULTS =
+            new Heads(
+                    "quorate.entities.kept-results",
+                    EntityName::resultsOf,
+                    (name, _, _) -> Bytes.utf8(name.rest()));
+
     /// Lists the rows of a type in outboxes, each as an encoded [OutboxItem].
     static final ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> OUTBOX =
             new Heads(

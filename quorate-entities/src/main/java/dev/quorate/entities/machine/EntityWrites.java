@@ -251,6 +251,15 @@ final class EntityWrites {
         return !head.isAbsent();
     }
 
+    /// Removes a kept result.
+    ///
+    /// @return whether it existed
+    boolean forget(EntityName result) {
+        EntityHead head = store.head(result);
+        store.replace(result, head, EntityHead.ABSENT);
+        return !head.isAbsent();
+    }
+
     /// Fires due timers in the order of time and name, as many as one entry may (rule K6).
     ///
     /// @param due gives the next one; null for none

@@ -117,7 +117,7 @@ public class FrozenEntities implements MaskedReader, AutoCloseable {
                     EntityName name = Rows.entityOf(head.getKey());
                     return List.of(
                             Map.entry(
-                                    (name.isInOutbox() ? name.owner() : name).name().toUtf8(),
+                                    name.key(),
                                     valueOf.of(
                                             name, EntityHead.decode(head.getValue()), this::head)));
                 },

@@ -7,6 +7,7 @@ import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityException.Kind;
 import dev.quorate.entity.EntityHandle;
 import dev.quorate.entity.EntityType;
+import dev.quorate.entity.StoredType;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityRequest.Call;
 import dev.quorate.entity.wire.EntityResult;
@@ -56,7 +57,12 @@ record Handlers(
         COPY,
         /// On the copy of a transaction that delivers messages. It has no caller that waits for a
         /// version, or reports a failure.
-        DELIVERY
+        DELIVERY;
+
+        /// The variant of a format for a handler that runs here.
+        StoredType formatOf(StoredType latest) {
+            return this == LOG ? latest.inLog() : latest;
+        }
     }
 
     /// @throws UnknownCommand if this program lacks it (rule K8)
@@ -130,7 +136,7 @@ record Handlers(
                             + " is a read in one program and a write in another");
         }
         String what = handler.messages().what();
-        Object message = handler.messages().decode(call.payload());
+        Object message = place.formatOf(handler.messages()).decode(call.payload());
         EntityResult result;
         try {
             result =
@@ -138,7 +144,9 @@ record Handlers(
                             what,
                             handle,
                             place,
-                            () -> handler.replies().encode(handler.code().apply(handle, message)));
+                            () ->
+                                    place.formatOf(handler.replies())
+                                            .encodeReply(handler.code().apply(handle, message)));
         } catch (UnknownCommand unreadable) {
             if (place == Place.REPLICA) {
                 report("Exception in " + what, handle.name, unreadable(unreadable));

@@ -6,6 +6,7 @@ import dev.quorate.backup.ArchiveTick;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.EntityType;
+import dev.quorate.entity.Tasks;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.entity.wire.OutboxHost;
@@ -126,6 +127,11 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     }
 
     @Override
+    public Tasks tasks() {
+        return node.tasks().registered();
+    }
+
+    @Override
     public HandlerReport report() {
         List<HandlerReport.FailedTimers> timers = new ArrayList<>();
         String suffix = EntityName.failedTimersOf("");
@@ -199,6 +205,11 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         return EntityQueries.FAILED_TIMERS;
     }
 
+    @Override
+    public ScanOperation<?, String, Map.Entry<String, Bytes>> keptResults() {
+        return EntityQueries.KEPT_RESULTS;
+    }
+
     private synchronized RowStorage storage() {
         if (isClosed) {
             throw new IllegalStateException("the node of these entities has stopped");
@@ -261,6 +272,9 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     }
 
     private int versionOf(EntityRequest request) {
+        if (request instanceof EntityRequest.Delete delete && !delete.idempotencyKey().isEmpty()) {
+            return ClusterFeature.DELETED_RESULTS.since();
+        }
         if (request instanceof EntityRequest.Delete || request instanceof EntityRequest.Transact) {
             return ClusterFeature.ENTITY_EFFECTS.since();
         }
@@ -288,6 +302,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
                                 EntityQueries.SIZES,
                                 EntityQueries.KEYS,
                                 EntityQueries.FAILED_TIMERS,
+                                EntityQueries.KEPT_RESULTS,
                                 EntityQueries.OUTBOX,
                                 EntityQueries.OLDEST_FAILURES,
                                 EntityQueries.TYPES));

@@ -36,6 +36,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,8 @@ final class NodeOutbox implements OutboxHost {
     private static final long DRAIN_NANOS = 5_000_000_000L;
     private static final long DRAIN_POLL_NANOS = 10_000_000;
     private static final Duration GRACE = Duration.ofMinutes(1);
+
+    private static final int DROPPED_MAX = 250;
 
     private final OutboxPort port;
 
@@ -146,6 +149,7 @@ final class NodeOutbox implements OutboxHost {
 
     @Override
     public void register(Tasks registered) {
+        port.handlers.context().get().checkTasks(registered);
         port.handlers.tasks().register(registered);
     }
 
@@ -185,15 +189,25 @@ final class NodeOutbox implements OutboxHost {
                                                 List.of(
                                                         KeySlot.vshardOf(
                                                                 Bytes.utf8(key).toByteArray()))));
+        return list(
+                some,
+                row ->
+                        (onlyFailing
+                                        ? row.kind().equals(EntityName.FAILING)
+                                        : OutboxLayout.isItem(row.kind()))
+                                && (type == null || type.equals(row.owner().type())),
+                key,
+                max);
+    }
+
+    /// @param isListed gets a name with the stored type of some rows
+    private List<OutboxItem> list(
+            Queries some, Predicate<EntityName> isListed, @Nullable String key, int max) {
         List<OutboxItem> found = new ArrayList<>();
         for (Bytes name : some.gather(EntityQueries.TYPES, 0L)) {
             String stored = name.toUtf8();
             EntityName row = EntityName.of(stored, "");
-            if (row.isInOutbox()
-                    && (onlyFailing
-                            ? row.kind().equals(EntityName.FAILING)
-                            : OutboxLayout.isItem(row.kind()))
-                    && (type == null || type.equals(row.owner().type()))) {
+            if (row.isInOutbox() && isListed.test(row)) {
                 try (Stream<Map.Entry<String, Bytes>> all =
                         some.stream(EntityQueries.OUTBOX, stored)) {
                     all.map(one -> OutboxItem.decode(one.getValue()))
@@ -207,6 +221,57 @@ final class NodeOutbox implements OutboxHost {
                 .sorted(Comparator.comparingLong(OutboxItem::createdMicros))
                 .limit(max)
                 .toList();
+    }
+
+    @Override
+    public int dropSome(String type) {
+        List<OutboxItem> items =
+                list(
+                        queries(),
+                        row ->
+                                OutboxLayout.isItem(row.kind())
+                                        && (type.equals(row.owner().type())
+                                                || row.kind().equals(OutboxLayout.QUEUE + type)),
+                        null,
+                        DROPPED_MAX);
+        List<CompletableFuture<Outcome>> sent = new ArrayList<>();
+        for (OutboxItem item : items) {
+            boolean isToType = item.id().startsWith(OutboxLayout.QUEUE + type + "#");
+            // only the first message of a queue that fails can be dropped, and no node delivers
+            // these
+            for (long left =
+                            isToType
+                                    ? Math.min(
+                                            item.count(), Math.ceilDiv(DROPPED_MAX, items.size()))
+                                    : 1;
+                    left > 0;
+                    left--) {
+                if (isToType) {
+                    sent.add(
+                            port.submit(
+                                    new EntityRequest.Outbox(
+                                            item.type(),
+                                            item.key(),
+                                            item.id(),
+                                            Action.FAIL,
+                                            0,
+                                            Bytes.utf8("its target's type is being deleted"))));
+                }
+                sent.add(
+                        port.submit(
+                                new EntityRequest.Outbox(
+                                        item.type(),
+                                        item.key(),
+                                        item.id(),
+                                        Action.DROP,
+                                        0,
+                                        Bytes.EMPTY)));
+            }
+        }
+        sent.forEach(one -> {
+            var _ = Outcomes.applied(await(one));
+        });
+        return items.size();
     }
 
     @Override

@@ -53,7 +53,11 @@ final class OutboxWrites {
                     result = run(owner, resultOf(entry, content, micros), micros);
                 }
             }
-            case STORE -> rows.add(owner, resultOf(entry, content, micros), micros);
+            case STORE -> {
+                OutboxEntry stored = resultOf(entry, content, micros);
+                handlers.context().get().waits(stored.target(), stored.name());
+                rows.add(owner, stored, micros);
+            }
             case REFUSE ->
                     result =
                             refuse(
@@ -117,6 +121,8 @@ final class OutboxWrites {
     }
 
     private EntityResult run(EntityName owner, OutboxEntry message, long micros) {
+        // a restore or an earlier release may have stored it
+        handlers.context().get().waits(message.target(), message.name());
         if (message.isResult() && rows.isOrphan(owner, message)) {
             return keepAside(owner, message, ORPHAN + "this result of its task", micros);
         }

@@ -31,6 +31,10 @@ final class Outgoing {
         this.micros = micros;
     }
 
+    Handlers.Place place() {
+        return place;
+    }
+
     /// Their generations count the deletions of this call.
     List<OutboxEntry> entries() {
         return entries;
@@ -61,6 +65,7 @@ final class Outgoing {
         if (targets.add(EntityName.of(type, key)) && targets.size() > EntityLimits.TARGETS) {
             throw guard.tooMuch("sends to more than " + EntityLimits.TARGETS + " entities");
         }
+        handlers.context().get().waits(type, call.message());
         add(OutboxEntry.ofMessage(call, micros, deletions, /* isResult= */ false), guard);
     }
 

@@ -22,14 +22,20 @@ final class TaskCatalog {
     /// Adds handlers, in place of those for the same classes.
     synchronized void register(Tasks further) {
         Tasks all = further;
-        for (Tasks.Definition old :
-                Objects.requireNonNullElse(tasks, Tasks.of()).byName().values()) {
+        for (String path : registered().allowedChanges()) {
+            all = all.allowChange(path);
+        }
+        for (Tasks.Definition old : registered().byName().values()) {
             Tasks.Definition named = further.byName().get(old.name());
             if (named == null || !named.type().equals(old.type())) {
                 all = all.on(old.type(), old.concurrency(), old.timeout(), old.handler());
             }
         }
         tasks = all;
+    }
+
+    Tasks registered() {
+        return Objects.requireNonNullElse(tasks, Tasks.of());
     }
 
     boolean isRegistered() {

@@ -228,6 +228,8 @@ final class TaskRunner {
             return "the node stops";
         } else if (pause != Pause.KNOWN) {
             return "group 0 has not confirmed that tasks may run";
+        } else if (!port.handlers.context().get().areTasksChecked()) {
+            return "its node has not compared its class with the stored one yet";
         } else if (!TaskPause.causeIn(port.zero.view()).isEmpty()) {
             return "tasks are paused";
         } else if (definition == null) {

@@ -68,7 +68,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
     }
 
     private Bytes encode(StoredType format, Object next) {
-        Bytes encoded = format.encodeVerified(next);
+        Bytes encoded = outgoing.place().formatOf(format).encodeVerified(next);
         needs(format.codec().versionOf(next));
         return encoded;
     }

@@ -100,7 +100,14 @@ public sealed interface EntityRequest {
     record Locate(String type, String key) implements EntityRequest {}
 
     /// An operator removes the entity. No handler runs, and the type need not be hosted.
-    record Delete(String type, String key) implements EntityRequest {}
+    ///
+    /// @param idempotencyKey unless it is empty, only the result that is kept under it is removed
+    record Delete(String type, String key, String idempotencyKey) implements EntityRequest {
+        /// For the entity itself.
+        public Delete(String type, String key) {
+            this(type, key, "");
+        }
+    }
 
     /// Asks the leader to run a transaction in the key's group. It is in no log, and does not leave
     /// the node, which has the body.
@@ -172,7 +179,12 @@ public sealed interface EntityRequest {
             case Follow follow -> follow.request().write(out.u8(1));
             case Show show -> out.u8(2).i32(show.elementsMax());
             case Locate _ -> out.u8(3);
-            case Delete _ -> out.u8(4);
+            case Delete delete -> {
+                out.u8(4);
+                if (!delete.idempotencyKey().isEmpty()) {
+                    out.text(delete.idempotencyKey());
+                }
+            }
             case Transact transact -> out.u8(6).i64(transact.number());
             case Outbox outbox ->
                     out.u8(5)
@@ -234,7 +246,7 @@ public sealed interface EntityRequest {
                     case 1 -> new Follow(type, key, WatchRequest.read(in));
                     case 2 -> new Show(type, key, in.i32());
                     case 3 -> new Locate(type, key);
-                    case 4 -> new Delete(type, key);
+                    case 4 -> new Delete(type, key, in.hasMore() ? in.text() : "");
                     case 6 -> new Transact(key, in.i64());
                     default ->
                             new Outbox(

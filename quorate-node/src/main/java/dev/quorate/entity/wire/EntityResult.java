@@ -32,7 +32,7 @@ public sealed interface EntityResult {
             Object reason = refusal.reason(Object.class).orElseThrow();
             Class<?> kind = EntityFormats.classOf(reason);
             return new Refused(
-                    type, kind.getSimpleName(), formats.lenient(kind).encodeVerified(reason));
+                    type, kind.getSimpleName(), formats.lenient(kind).encodeReply(reason));
         }
 
         /// The refusal for the caller.

@@ -36,6 +36,12 @@ public interface OutboxHost {
     /// @return whether it existed
     boolean drop(String type, String key, String id);
 
+    /// Removes some items of a type that is being deleted: those of its entities, and the messages
+    /// to it. A message to another type that does not fail is left to its delivery.
+    ///
+    /// @return how many it has found
+    int dropSome(String type);
+
     /// Why tasks wait for an operator (rule M13); empty if they run.
     String pause();
 

@@ -5,6 +5,7 @@ import dev.quorate.api.StateMachineFactory;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.EntityType;
+import dev.quorate.entity.Tasks;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.entity.wire.HandlerReport;
@@ -95,6 +96,11 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
     /// The hosted types by name.
     Map<String, EntityType> types();
 
+    /// The tasks that this node has registered.
+    default Tasks tasks() {
+        return Tasks.of();
+    }
+
     /// The names of the types that this program has given up on purpose.
     default Set<String> retired() {
         return Set.of();
@@ -124,6 +130,12 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
     /// [dev.quorate.entity.wire.TimerFailure].
     default ScanOperation<?, String, Map.Entry<String, Bytes>> failedTimers() {
         throw new UnsupportedOperationException("this host cannot list its timers");
+    }
+
+    /// Lists the results that a type keeps: the key of the entity, and the idempotency key in
+    /// UTF-8.
+    default ScanOperation<?, String, Map.Entry<String, Bytes>> keptResults() {
+        throw new UnsupportedOperationException("this host cannot list its idempotency keys");
     }
 
     /// The query with which a transaction first reads an entity.

@@ -1,5 +1,6 @@
 package dev.quorate.node.call;
 
+import dev.quorate.entity.Tasks;
 import dev.quorate.node.Scheduler;
 import dev.quorate.types.VShardId;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,20 @@ public interface HandlerContext {
     default String whySuspended() {
         return "";
     }
+
+    /// Compares classes of tasks with their stored shapes, before they are registered.
+    ///
+    /// @throws dev.quorate.node.directory.StartRefused if the node would misread waiting ones; it
+    ///   then stops
+    default void checkTasks(Tasks tasks) {}
+
+    /// Whether the registered tasks have passed that comparison.
+    default boolean areTasksChecked() {
+        return true;
+    }
+
+    /// Notes that a message to a type is in an outbox.
+    default void waits(String type, String message) {}
 
     /// Whether the free space of this node's disk is below its reserve.
     default boolean isDiskLow() {

@@ -69,18 +69,29 @@ public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable
                 unsent);
     }
 
-    /// Encodes a command, and checks that it can be decoded: one that cannot would stop all
-    /// replicas.
-    private Bytes encode(String key, C command, int version) {
-        int field = DataVersion.of(version, cluster.version());
-        Codec<C> codec = DataVersion.codec(service.commands(), field);
+    /// Encodes a command, and checks that it is decoded unchanged. One that cannot be decoded would
+    /// stop all replicas.
+    public static <C> Bytes verified(Codec<C> codec, C command) {
         Bytes payload = codec.encodeRequest(command);
+        C read;
         try {
-            var _ = codec.decode(payload);
+            read = codec.decode(payload);
         } catch (IllegalArgumentException malformed) {
             throw new IllegalArgumentException(
                     "the command cannot be decoded again: " + malformed.getMessage(), malformed);
         }
+        String difference = codec.difference(command, read, /* allowsUntyped= */ true);
+        if (!difference.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the command cannot be written as JSON: " + difference);
+        }
+        return payload;
+    }
+
+    private Bytes encode(String key, C command, int version) {
+        int field = DataVersion.of(version, cluster.version());
+        Codec<C> codec = DataVersion.codec(service.commands(), field);
+        Bytes payload = verified(codec, command);
         return new ServiceRequest(service.name(), Unicode.require(key, "a key"), payload)
                 .encode(field);
     }

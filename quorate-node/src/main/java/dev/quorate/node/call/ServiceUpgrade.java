@@ -2,6 +2,7 @@ package dev.quorate.node.call;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.entity.Tasks;
 import dev.quorate.metadata.DiskAlerts;
 import dev.quorate.metadata.HostedServices;
 import dev.quorate.metadata.MetadataCodec;
@@ -13,6 +14,7 @@ import dev.quorate.metadata.ServiceVersions;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.directory.StartRefused;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.service.ServiceHost;
 import dev.quorate.types.Backoff;
@@ -27,8 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -52,6 +56,8 @@ public final class ServiceUpgrade implements ClientNode.Versions {
 
     /// After this time without group 0, handlers run although the program is not checked yet.
     private static final long UNCHECKED_NANOS = 10_000_000_000L;
+
+    private static final long FIRST_WRITE_NANOS = 1_000_000_000;
 
     /// Refusals in a row after which the registry is taken to be full. Single ones are caused by an
     /// outdated view.
@@ -78,6 +84,8 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     private long proposeAtNanos;
     private int refusals;
     private final @Nullable ProgramShapes shapes;
+    private final Set<Map.Entry<String, String>> waitingMessages = ConcurrentHashMap.newKeySet();
+    private final Map<String, Long> firstWrites = new ConcurrentHashMap<>();
     private final long startedNanos;
     // null until the program is checked; empty if it may run
     private volatile @Nullable String shapeRefusal;
@@ -126,6 +134,24 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         }
 
         @Override
+        public void checkTasks(Tasks tasks) {
+            register(tasks);
+        }
+
+        @Override
+        public boolean areTasksChecked() {
+            return "".equals(shapeRefusal);
+        }
+
+        @Override
+        public void waits(String type, String message) {
+            // the lane must not wait for the lock
+            if (waitingMessages.add(Map.entry(type, message))) {
+                scheduler.after(0, () -> noteWaiting(type, message));
+            }
+        }
+
+        @Override
         public boolean isDiskLow() {
             return new DiskAlerts(zero.view()).of(self.node()) != null;
         }
@@ -150,6 +176,23 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         public @Nullable String growthRefusal(VShardId vshard) {
             return zero.growthRefusal(vshard);
         }
+    }
+
+    /// Before the program's check, that check includes the tasks.
+    private synchronized void register(Tasks tasks) {
+        Objects.requireNonNull(shapes).register(tasks);
+        if ("".equals(shapeRefusal)) {
+            shapeRefusal = shapes.refusalOfTasks(zero.view());
+        }
+        if (!refusal().isEmpty()) {
+            throw new StartRefused(refusal());
+        }
+        pollSoon();
+    }
+
+    private synchronized void noteWaiting(String type, String message) {
+        Objects.requireNonNull(shapes).waits(type, message);
+        pollSoon();
     }
 
     public void start() {
@@ -201,7 +244,16 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         MetadataView view = zero.view();
         return !ClusterFeature.SERVICE_VERSIONS.isIn(view.version())
                 || ((refusals >= REFUSALS_MAX || announcements(view).isEmpty())
-                        && checkShapes(view));
+                        && checkShapes(view)
+                        && hasStoredShapes());
+    }
+
+    /// Whether group 0 has the shapes of this program, or cannot store them.
+    public synchronized boolean hasStoredShapes() {
+        return shapes == null
+                || !"".equals(shapeRefusal)
+                || refusals >= REFUSALS_MAX
+                || shapes.updates(zero.view()).isEmpty();
     }
 
     /// Why this node cannot apply the commands of others; empty if it can. Logs it the first time.
@@ -235,7 +287,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
             Function<Outcome.Rejected, T> unsent) {
         // the node itself refuses the commands of a service that it lacks
         boolean isForeign = need.version() == 1 && !hosted.containsKey(need.service());
-        return isForeign || (!isHolding && admits(need))
+        return isForeign || (!isHolding && admitsCall(need))
                 ? send.apply(limit)
                 : hold(need, limit, send, unsent);
     }
@@ -246,7 +298,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
             Function<Duration, CompletableFuture<T>> send,
             Function<Outcome.Rejected, T> unsent) {
         synchronized (this) {
-            if (held.containsKey(need) || !admits(need)) {
+            if (held.containsKey(need) || !admitsCall(need)) {
                 CompletableFuture<T> result = new CompletableFuture<>();
                 held.computeIfAbsent(need, _ -> new ArrayDeque<>())
                         .add(
@@ -298,6 +350,24 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         return isFirstVersion;
     }
 
+    /// The first write of a type also waits a moment for its shape, without which the next program
+    /// would not be checked.
+    private boolean admitsCall(Need need) {
+        if (!admits(need)) {
+            return false;
+        }
+        if (shapes == null || !need.isWrite()) {
+            return true;
+        }
+        MetadataView view = zero.view();
+        return new ServiceVersions(view).isUsed(need.service(), 1)
+                || !ClusterFeature.ENTITY_EFFECTS.isIn(view.version())
+                || scheduler.nanos()
+                                - firstWrites.computeIfAbsent(
+                                        need.service(), _ -> scheduler.nanos())
+                        >= FIRST_WRITE_NANOS;
+    }
+
     /// An older view may lack the rollback of another node.
     private boolean showsThisStart(MetadataView view) {
         NodeInfo own = view.topology().node(self.node());
@@ -326,8 +396,15 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         List<MetadataEntry> entries = announcements(view);
         wanted.entrySet()
                 .removeIf(one -> versions.activation(one.getKey(), one.getValue()) == null);
-        wanted.forEach((service, version) ->
-                entries.add(Objects.requireNonNull(versions.activation(service, version))));
+        wanted.forEach((service, version) -> {
+            MetadataEntry activation =
+                    Objects.requireNonNull(versions.activation(service, version));
+            // a full registry must not keep a version from its use
+            entries.add(
+                    shapes != null && refusals < REFUSALS_MAX && checkShapes(view)
+                            ? shapes.withShape(view, service, version, activation)
+                            : activation);
+        });
         if (shapes != null && checkShapes(view)) {
             entries.addAll(shapes.updates(view));
         }
@@ -341,7 +418,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     }
 
     private void release(Need need, ArrayDeque<Held> requests) {
-        boolean isAdmitted = !closed && admits(need);
+        boolean isAdmitted = !closed && admitsCall(need);
         for (int count = requests.size(); count > 0; count--) {
             Held request = requests.removeFirst();
             Duration left = Duration.ofNanos(request.untilNanos() - scheduler.nanos());
@@ -400,14 +477,14 @@ public final class ServiceUpgrade implements ClientNode.Versions {
 
     @Override
     public boolean isActive(String service, int version, boolean isWrite) {
-        return admits(new Need(service, version, isWrite));
+        return admitsCall(new Need(service, version, isWrite));
     }
 
     @Override
     public void awaitActive(String service, int version, boolean isWrite, Duration limit) {
         Need need = new Need(service, version, isWrite);
         long untilNanos = scheduler.nanos() + limit.toNanos();
-        while (!admits(need)) {
+        while (!admitsCall(need)) {
             if (closed
                     || scheduler.nanos() - untilNanos >= 0
                     || Thread.currentThread().isInterrupted()) {
@@ -429,7 +506,11 @@ public final class ServiceUpgrade implements ClientNode.Versions {
             why = lacking + " do not have it: upgrade or remove these nodes";
         } else if (isFirstVersion) {
             code = closed ? Outcome.Code.STOPPING : Outcome.Code.NO_LEADER;
-            why = "this node has not reached group 0 since its start: retry when it is ready";
+            why =
+                    showsThisStart(view)
+                            ? "group 0 has not recorded its first use yet: retry"
+                            : "this node has not reached group 0 since its start: retry when it is"
+                                    + " ready";
         } else {
             why = "group 0 has not activated it yet: retry";
         }

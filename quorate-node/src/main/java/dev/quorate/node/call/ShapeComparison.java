@@ -3,12 +3,14 @@ package dev.quorate.node.call;
 import dev.quorate.entity.EntityType;
 import dev.quorate.node.json.JsonShapes;
 import dev.quorate.node.json.Shape;
+import dev.quorate.node.json.ShapeFacts;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,13 +31,20 @@ final class ShapeComparison {
             EntityType.Changes changes, int activeVersion, boolean isShared, boolean isRollback) {}
 
     private final Situation situation;
+    private final Shape own;
     private final int storedVersion;
     private final List<String> differences = new ArrayList<>();
     private final Shape merged;
 
+    /// Whether the present part is in a message, and whether such values wait in outboxes.
+    private boolean isInMessage;
+
+    private boolean waits;
+
     /// @param stored null if the cluster has none
     ShapeComparison(@Nullable Shape stored, Shape own, Situation situation) {
         this.situation = situation;
+        this.own = own;
         storedVersion = stored == null ? 0 : stored.since();
         merged =
                 (stored == null ? active(own) : compare("", stored, own))
@@ -47,7 +56,10 @@ final class ShapeComparison {
         Map<String, Shape> parts = new TreeMap<>();
         parts.put("value", JsonShapes.of(type.value().codec()));
         if (type.adapted() == null) {
-            parts.put("initial", JsonShapes.ofValue(type.value().encode(type.initial().get())));
+            // in the former mapping, since a shape of 0.3.0 has that
+            parts.put(
+                    "initial",
+                    JsonShapes.ofValue(type.value().inLog().encode(type.initial().get())));
         }
         type.collections()
                 .forEach((name, formats) ->
@@ -100,6 +112,20 @@ final class ShapeComparison {
         return merged;
     }
 
+    /// In place of a [#merged] shape that is too large: the hashes of the value, collections and
+    /// messages.
+    Shape hashed() {
+        SortedMap<String, Shape> parts = new TreeMap<>(merged.parts());
+        parts.replaceAll((name, part) ->
+                !own.parts().containsKey(name) || part.role() == Shape.Role.FACT
+                        ? part
+                        : ShapeFacts.with(
+                                Shape.of(Shape.UNKNOWN).as(part.role()).since(part.since()),
+                                ShapeFacts.HASH,
+                                ShapeFacts.hashOf(Objects.requireNonNull(own.parts().get(name)))));
+        return merged.with(parts);
+    }
+
     /// A shape without the parts that no stored data can have.
     private Shape active(Shape own) {
         SortedMap<String, Shape> parts = new TreeMap<>();
@@ -109,7 +135,20 @@ final class ShapeComparison {
                         parts.put(name, active(part));
                     }
                 });
+        putPending(own, parts, Set.of());
         return own.with(parts);
+    }
+
+    /// @param stored the names of the fields that the stored shape has
+    private void putPending(Shape own, SortedMap<String, Shape> parts, Set<String> stored) {
+        ShapeFacts.partsOf(own)
+                .forEach((name, part) -> {
+                    if (part.role() == Shape.Role.FIELD
+                            && part.since() > situation.activeVersion()
+                            && !stored.contains(name)) {
+                        parts.put(ShapeFacts.PENDING + name, FactComparison.pending(part));
+                    }
+                });
     }
 
     private boolean isActive(Shape part) {
@@ -117,12 +156,14 @@ final class ShapeComparison {
     }
 
     private Shape compare(String path, Shape stored, Shape own) {
-        if (situation.changes().allowed().contains(path) || stored.kind().equals(Shape.UNKNOWN)) {
+        if (situation.changes().allowed().contains(path)) {
             return active(own);
         }
+        if (stored.kind().equals(Shape.UNKNOWN) || own.kind().equals(Shape.UNKNOWN)) {
+            return compareHashes(path, stored, own);
+        }
         // after a rollback, a number that does not fit fails its calls
-        if (own.kind().equals(Shape.UNKNOWN)
-                || (situation.isRollback() && widens(own.kind(), stored.kind()))) {
+        if (situation.isRollback() && widens(own.kind(), stored.kind())) {
             return stored;
         }
         if (!own.kind().equals(stored.kind()) && !widens(stored.kind(), own.kind())) {
@@ -134,12 +175,54 @@ final class ShapeComparison {
                             : "keep it as it was");
             return stored;
         }
+        boolean wasInMessage = isInMessage;
+        boolean waited = waits;
+        isInMessage |= own.role() == Shape.Role.MESSAGE;
+        waits |= stored.parts().containsKey(ShapeFacts.WAITS);
+        FactComparison facts = new FactComparison(stored, own);
+        facts.check((what, remedy) -> differ(path, what, remedy));
+        SortedMap<String, Shape> parts = facts.merged(this::isActive);
+        SortedMap<String, Shape> more = new TreeMap<>();
+        // a part is stored where 0.3.0 expects it
+        compareParts(path, facts)
+                .forEach((name, part) ->
+                        (own.parts().containsKey(name)
+                                                || (stored.parts().containsKey(name)
+                                                        && !ShapeFacts.moreOf(own)
+                                                                .containsKey(name))
+                                        ? parts
+                                        : more)
+                                .put(name, part));
+        putPending(own, parts, ShapeFacts.partsOf(stored).keySet());
+        ShapeFacts.putMore(parts, more);
+        isInMessage = wasInMessage;
+        waits = waited;
+        return own.with(parts);
+    }
+
+    /// Of a part beyond the limits of a shape, only an equal one is known to be safe.
+    private Shape compareHashes(String path, Shape stored, Shape own) {
+        String before = ShapeFacts.in(stored, ShapeFacts.HASH);
+        String now = ShapeFacts.in(own, ShapeFacts.HASH);
+        boolean wasExamined = before != null || stored.parts().containsKey(ShapeFacts.FORMAT);
+        if (wasExamined
+                && (before == null || !before.equals(now == null ? ShapeFacts.hashOf(own) : now))) {
+            differ(
+                    path,
+                    "has changed, and is too large or too deep for a comparison",
+                    "keep it as it was");
+        }
+        return stored.kind().equals(Shape.UNKNOWN) ? active(own) : stored;
+    }
+
+    private SortedMap<String, Shape> compareParts(String path, FactComparison both) {
+        SortedMap<String, Shape> ownParts = ShapeFacts.partsOf(both.own());
         SortedMap<String, Shape> parts = new TreeMap<>();
         Set<String> matched = new HashSet<>();
-        stored.parts()
+        ShapeFacts.partsOf(both.stored())
                 .forEach((name, part) -> {
-                    String ownName = nameIn(own, name);
-                    Shape next = own.parts().get(ownName);
+                    String ownName = nameIn(ownParts, name);
+                    Shape next = ownParts.get(ownName);
                     matched.add(ownName);
                     if (!ownName.equals(name)
                             && part.role() != Shape.Role.MESSAGE
@@ -157,14 +240,48 @@ final class ShapeComparison {
                         parts.put(ownName, kept);
                     }
                 });
-        own.parts()
-                .forEach((name, part) -> {
-                    if (!matched.contains(name) && isActive(part)) {
-                        added(join(path, name), part);
-                        parts.put(name, active(part));
-                    }
-                });
-        return own.with(parts);
+        ownParts.forEach((name, part) -> {
+            if (matched.contains(name)) {
+                return;
+            }
+            Shape pending = both.stored().parts().get(ShapeFacts.PENDING + name);
+            if (pending != null) {
+                new FactComparison(pending, part)
+                        .checkDefault((what, remedy) -> differ(join(path, name), what, remedy));
+            } else if (both.areStored() && (!isInMessage || waits)) {
+                requireDefault(join(path, name), part);
+            }
+            // the same program has these parts under 0.3.0, whose shapes lack them
+            if (isActive(part)
+                    && (both.areStored() || !ShapeFacts.moreOf(both.own()).containsKey(name))) {
+                added(join(path, name), part);
+            }
+            if (isActive(part)) {
+                parts.put(
+                        name,
+                        part.role() == Shape.Role.FIELD
+                                ? ShapeFacts.with(active(part), ShapeFacts.OMITTED, "")
+                                : active(part));
+            }
+        });
+        return parts;
+    }
+
+    private void requireDefault(String path, Shape added) {
+        String value = Objects.requireNonNullElse(ShapeFacts.in(added, ShapeFacts.DEFAULT), "");
+        if (value.equals(ShapeFacts.REFUSED)) {
+            differ(
+                    path,
+                    "is new, and its class refuses the stored data, which lacks it",
+                    "give it a default, or accept null");
+        } else if (value.endsWith(ShapeFacts.VARIES)
+                || String.valueOf(ShapeFacts.in(added, ShapeFacts.DEFAULT_CODE))
+                        .endsWith(ShapeFacts.VARIES)) {
+            differ(
+                    path,
+                    "is new, and stored data would get another default at each read",
+                    "make its default a constant, or null");
+        }
     }
 
     private static boolean widens(String stored, String own) {
@@ -174,10 +291,10 @@ final class ShapeComparison {
     }
 
     /// The name of the part that reads what was stored under a name.
-    private static String nameIn(Shape own, String stored) {
-        return own.parts().containsKey(stored)
+    private static String nameIn(Map<String, Shape> own, String stored) {
+        return own.containsKey(stored)
                 ? stored
-                : own.parts().entrySet().stream()
+                : own.entrySet().stream()
                         .filter(part -> part.getValue().aliases().contains(stored))
                         .map(Map.Entry::getKey)
                         .findFirst()
@@ -185,7 +302,9 @@ final class ShapeComparison {
     }
 
     private static String join(String path, String name) {
-        return path.isEmpty() || name.startsWith("[") ? path + name : path + "." + name;
+        return path.isEmpty() || name.startsWith("[") || name.startsWith("(")
+                ? path + name
+                : path + "." + name;
     }
 
     /// A field is deprecated before it is retired, so that no node still relies on it.
@@ -216,6 +335,10 @@ final class ShapeComparison {
     private @Nullable Shape missing(String path, Shape stored) {
         if (situation.changes().allowed().contains(path)) {
             return null;
+        }
+        // an older program fails the tasks that use a later field, and so misreads none
+        if (situation.isRollback() && stored.since() > situation.activeVersion()) {
+            return stored;
         }
         String name = path.substring(Math.max(path.lastIndexOf('.'), path.indexOf(' ')) + 1);
         boolean isGivenUp =
@@ -251,11 +374,16 @@ final class ShapeComparison {
     /// An addition needs a new version, so that it is not stored before all nodes can read it.
     private void added(String path, Shape own) {
         boolean isData = own.role() == Shape.Role.FIELD || own.role() == Shape.Role.ALTERNATIVE;
-        if (isData && situation.isShared() && own.since() <= storedVersion) {
+        String remedy =
+                "mark it with @Since(%d)"
+                        .formatted(Math.max(storedVersion, situation.activeVersion()) + 1);
+        if (waits && own.role() == Shape.Role.FIELD && own.since() <= storedVersion) {
             differ(
                     path,
-                    "is new, and other nodes may not know it",
-                    "mark it with @Since(%d)".formatted(situation.activeVersion() + 1));
+                    "is new, and would be null or 0 in those that wait in outboxes",
+                    "let the handler expect that, and " + remedy);
+        } else if (isData && situation.isShared() && own.since() <= storedVersion) {
+            differ(path, "is new, and other nodes may not know it", remedy);
         }
     }
 

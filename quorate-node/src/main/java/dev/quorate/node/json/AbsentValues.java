@@ -2,12 +2,14 @@ package dev.quorate.node.json;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.impl.PropertyBasedCreator;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.quorate.mapping.jackson2.BeanShapes;
 import dev.quorate.service.Since;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -107,8 +109,7 @@ final class AbsentValues {
         if (reader == null) {
             return new Shape(null, List.of(), Map.of());
         }
-        List<SettableBeanProperty> parameters = new ArrayList<>();
-        reader.creatorProperties().forEachRemaining(parameters::add);
+
         Map<String, AnnotatedMember> accessors = new HashMap<>();
         for (var property : mapper.getSerializationConfig().introspect(type).findProperties()) {
             AnnotatedMember accessor = property.getAccessor();
@@ -117,12 +118,16 @@ final class AbsentValues {
                 accessors.put(property.getName(), accessor);
             }
         }
-        return new Shape(
-                reader.getValueInstantiator(),
-                parameters.stream()
-                        .distinct()
-                        .sorted(Comparator.comparingInt(SettableBeanProperty::getCreatorIndex))
-                        .toList(),
-                accessors);
+        return new Shape(reader.getValueInstantiator(), parametersOf(reader), accessors);
+    }
+
+    /// The properties that a reader passes to its constructor, in their order.
+    static List<SettableBeanProperty> parametersOf(BeanDeserializerBase reader) {
+        List<SettableBeanProperty> parameters = new ArrayList<>();
+        reader.creatorProperties().forEachRemaining(parameters::add);
+        return parameters.stream()
+                .distinct()
+                .sorted(Comparator.comparingInt(SettableBeanProperty::getCreatorIndex))
+                .toList();
     }
 }

@@ -8,21 +8,28 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
+import dev.quorate.mapping.MappingRules;
+import dev.quorate.mapping.TypeGraph;
+import dev.quorate.mapping.jackson2.CompositeKeys;
+import dev.quorate.mapping.jackson2.Jackson2Mapping;
 import dev.quorate.service.Codec;
 import dev.quorate.service.UnknownField;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.time.DateTimeException;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes the JSON of a client as one declared type, more strictly than stored data. The client
 /// can choose only among the classes that this type permits (rule C6). Thread-safe.
 public final class ClientJson<T extends @Nullable Object> {
-    private static final String TYPE = "type";
+    private static final String TYPE = MappingRules.TYPE_PROPERTY;
 
     private final ObjectMapper mapper;
     private final InputReader input;
@@ -30,12 +37,26 @@ public final class ClientJson<T extends @Nullable Object> {
     private final Set<String> names = new LinkedHashSet<>();
     private final boolean namesClasses;
 
+    /// The classes of sealed types that have a field `type` of their own, beside the one that names
+    /// them.
+    private final Set<String> withTypeField;
+
     private ClientJson(ObjectReader strict) {
         mapper = (ObjectMapper) strict.getAttributes().getAttribute(CompositeKeys.MAPPER);
         input = InputReader.of(strict);
         declared = strict.getValueType().getRawClass();
         namesClasses = TypeCheck.of(mapper, strict.getValueType(), "a message").namesClasses();
         addNames(declared);
+        Jackson2Mapping classes = new Jackson2Mapping(mapper);
+        Set<Class<?>> all = TypeGraph.classesOf(declared);
+        withTypeField =
+                all.stream()
+                        .filter(MappingRules::isHierarchy)
+                        .flatMap(one -> Stream.of(one.getPermittedSubclasses()))
+                        .filter(one ->
+                                all.contains(one) && classes.describe(one).stored().contains(TYPE))
+                        .map(Class::getSimpleName)
+                        .collect(Collectors.toSet());
     }
 
     /// The decoder for the values of a codec; null unless that is one of [JsonFormats].
@@ -45,7 +66,7 @@ public final class ClientJson<T extends @Nullable Object> {
 
     private void addNames(Class<?> type) {
         names.add(type == Void.class ? "" : type.getSimpleName());
-        if (SealedTypes.isHierarchy(type)) {
+        if (MappingRules.isHierarchy(type)) {
             Stream.of(type.getPermittedSubclasses()).forEach(this::addNames);
         }
     }
@@ -66,7 +87,7 @@ public final class ClientJson<T extends @Nullable Object> {
                             + " choose; use a sealed interface");
         }
         try (JsonParser in = parserOf(name, json)) {
-            T value = input.reader().readValue(in);
+            T value = reader().readValue(in);
             if (value == null && declared != Void.class) {
                 throw new IllegalArgumentException("it is null");
             }
@@ -79,8 +100,11 @@ public final class ClientJson<T extends @Nullable Object> {
     /// Adds the property that selects a permitted class, and keeps the text of all numbers.
     private JsonParser parserOf(String name, Bytes json) throws IOException {
         input.requireSmallTokens(json);
-        JsonParser source = input.reader().createParser(json.toByteArray());
-        if (!SealedTypes.isHierarchy(declared)
+        if (!withTypeField.isEmpty()) {
+            requireNoDuplicates(json);
+        }
+        JsonParser source = reader().createParser(json.toByteArray());
+        if (!MappingRules.isHierarchy(declared)
                 || name.equals(declared.getSimpleName())
                 || declared.isAnnotationPresent(JsonTypeInfo.class)) {
             return source;
@@ -93,7 +117,7 @@ public final class ClientJson<T extends @Nullable Object> {
             tagged.writeStartObject();
             tagged.writeStringField(TYPE, name);
             while (source.nextToken() == JsonToken.FIELD_NAME) {
-                if (!source.currentName().equals(TYPE)) {
+                if (!source.currentName().equals(TYPE) || withTypeField.contains(name)) {
                     tagged.copyCurrentStructure(source);
                 } else if (!name.equals(source.nextTextValue())) {
                     throw new JsonParseException(source, "its \"type\" names another message");
@@ -104,6 +128,36 @@ public final class ClientJson<T extends @Nullable Object> {
                 throw new JsonParseException(source, "there is text after it");
             }
             return tagged.asParser();
+        }
+    }
+
+    private ObjectReader reader() {
+        return withTypeField.isEmpty()
+                ? input.reader()
+                : input.reader().without(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+    }
+
+    /// In place of the parser's check: the `type` that begins an object and names such a class does
+    /// not count.
+    private void requireNoDuplicates(Bytes json) throws IOException {
+        ArrayDeque<Set<String>> objects = new ArrayDeque<>();
+        try (JsonParser in = reader().createParser(json.toByteArray())) {
+            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+                if (token == JsonToken.START_OBJECT) {
+                    objects.push(new HashSet<>());
+                } else if (token == JsonToken.END_OBJECT) {
+                    objects.pop();
+                } else if (token == JsonToken.FIELD_NAME
+                        && !objects.element().add(in.currentName())) {
+                    throw new JsonParseException(in, "Duplicate field '" + in.currentName() + "'");
+                } else if (token == JsonToken.VALUE_STRING
+                        && TYPE.equals(in.currentName())
+                        && objects.element().equals(Set.of(TYPE))
+                        && withTypeField.contains(in.getText())) {
+                    objects.element().clear();
+                    objects.element().add(TYPE + " of the class");
+                }
+            }
         }
     }
 

@@ -1,14 +1,11 @@
 package dev.quorate.node.json;
 
 import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.module.SimpleAbstractTypeResolver;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
-import com.fasterxml.jackson.databind.ser.Serializers;
 import com.fasterxml.jackson.databind.ser.impl.StringCollectionSerializer;
 import com.fasterxml.jackson.databind.ser.std.CollectionSerializer;
 import com.fasterxml.jackson.databind.ser.std.MapSerializer;
@@ -17,9 +14,8 @@ import com.fasterxml.jackson.databind.type.MapType;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/// Installs [MapWriter], [SortingWriter] and [CompositeKeys].
+/// Installs [MapWriter] and [SortingWriter].
 final class CollectionsModule extends SimpleModule {
     private static final long serialVersionUID = 1L;
 
@@ -32,21 +28,6 @@ final class CollectionsModule extends SimpleModule {
 
     @Override
     public void setupModule(SetupContext context) {
-        ObjectMapper mapper = context.getOwner();
-        context.addKeyDeserializers((type, config, _) ->
-                CompositeKeys.isComposite(type, config)
-                        ? CompositeKeys.reader(type, config)
-                        : null);
-        context.addKeySerializers(
-                new Serializers.Base() {
-                    @Override
-                    public @Nullable JsonSerializer<?> findSerializer(
-                            SerializationConfig config, JavaType type, BeanDescription bean) {
-                        return CompositeKeys.isComposite(type, mapper.getDeserializationConfig())
-                                ? CompositeKeys.writer(type)
-                                : null;
-                    }
-                });
         context.addBeanSerializerModifier(new Writers(use));
         if (use == JsonFormats.Use.ROW) {
             // a handler iterates in the stored order, whatever the hash codes are in its JVM

@@ -1,9 +1,11 @@
 package dev.quorate.node.json;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -33,6 +35,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /// Makes Jackson's own deserializers refuse what they would change: see [InputScalars]. It is for
 /// requests only; stored values and log entries must be read as they always were.
@@ -64,6 +67,65 @@ public final class ExactValues extends BeanDeserializerModifier {
         Class<?> type = reader.handledType();
         boolean isScalar = reader instanceof StdScalarDeserializer && type != String.class;
         return isScalar && isBuiltIn(reader) ? new ScalarReader(reader, type) : reader;
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyEnumDeserializer(
+            DeserializationConfig config,
+            JavaType type,
+            BeanDescription bean,
+            JsonDeserializer<?> reader) {
+        return isBuiltIn(reader) && bean.findJsonValueAccessor() == null
+                ? new ConstantReader(
+                        reader, type.getRawClass(), isPosition(bean.findExpectedFormat()))
+                : reader;
+    }
+
+    private static boolean isPosition(JsonFormat.@Nullable Value format) {
+        return format != null
+                && (format.getShape().isNumeric() || format.getShape() == JsonFormat.Shape.ARRAY);
+    }
+
+    /// Accepts the position of a constant only where an annotation asks for it.
+    private static final class ConstantReader extends DelegatingDeserializer {
+        private static final long serialVersionUID = 1L;
+
+        private final Class<?> type;
+        private final boolean takesPosition;
+
+        ConstantReader(JsonDeserializer<?> reader, Class<?> type, boolean takesPosition) {
+            super(reader);
+            this.type = type;
+            this.takesPosition = takesPosition;
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
+            return new ConstantReader(reader, type, takesPosition);
+        }
+
+        @Override
+        public JsonDeserializer<?> createContextual(
+                DeserializationContext context, @Nullable BeanProperty property)
+                throws JsonMappingException {
+            var own = (DelegatingDeserializer) super.createContextual(context, property);
+            return property != null
+                            && isPosition(property.findPropertyFormat(context.getConfig(), type))
+                    ? new ConstantReader(own.getDelegatee(), type, /* takesPosition= */ true)
+                    : own;
+        }
+
+        @Override
+        public Object deserialize(JsonParser in, DeserializationContext context)
+                throws IOException {
+            Object[] constants =
+                    takesPosition && in.hasToken(JsonToken.VALUE_NUMBER_INT)
+                            ? type.getEnumConstants()
+                            : null;
+            return constants != null && in.getIntValue() >= 0 && in.getIntValue() < constants.length
+                    ? constants[in.getIntValue()]
+                    : super.deserialize(in, context);
+        }
     }
 
     @Override

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.quorate.mapping.jackson2.CompositeKeys;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.math.BigDecimal;

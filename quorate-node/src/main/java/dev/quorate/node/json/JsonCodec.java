@@ -10,13 +10,18 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.api.StateMachine.SnapshotReader;
 import dev.quorate.api.StateMachine.SnapshotWriter;
+import dev.quorate.mapping.MappedClass;
+import dev.quorate.mapping.RenamedFields;
+import dev.quorate.mapping.ValueComparison;
 import dev.quorate.message.JsonSurrogates;
 import dev.quorate.service.Codec;
 import dev.quorate.service.UnknownField;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.function.Function;
 import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
@@ -38,7 +43,8 @@ record JsonCodec<T extends @Nullable Object>(
         @Nullable Codec<T> stricter,
         UnaryOperator<JsonGenerator> marks,
         @Nullable ValueCheck values,
-        Function<Bytes, @Nullable T> fallback)
+        Function<Bytes, @Nullable T> fallback,
+        Exactness<T> exactness)
         implements Codec<T> {
     /// An attribute of readers that need neither their source nor a table of names of their own.
     static final Object FIXED_NAMES = new Object();
@@ -48,6 +54,9 @@ record JsonCodec<T extends @Nullable Object>(
 
     /// An attribute of the readers of [#withoutTruncation].
     private static final Object WHOLE_NUMBERS = new Object();
+
+    /// An attribute of the readers of replies: the [MappedClass.Source] for [RenamedFields].
+    static final Object REPLY_CLASSES = new Object();
 
     /// How the type relates to those of other versions of the program.
     ///
@@ -121,6 +130,10 @@ record JsonCodec<T extends @Nullable Object>(
         byte[] source = encoded.toByteArray();
         try {
             ObjectReader own = readerOf(at -> at < source.length ? source[(int) at] : -1);
+            if (own.getAttributes().getAttribute(REPLY_CLASSES)
+                    instanceof MappedClass.Source classes) {
+                return readReply(own, classes, source);
+            }
             if (own.getAttributes().getAttribute(WHOLE_NUMBERS) == null) {
                 return own.readValue(source);
             }
@@ -130,6 +143,22 @@ record JsonCodec<T extends @Nullable Object>(
         } catch (IOException failure) {
             return decodeAfter(failure, () -> encoded);
         }
+    }
+
+    private T readReply(ObjectReader own, MappedClass.Source classes, byte[] source)
+            throws IOException {
+        RenamedFields unknown = new RenamedFields();
+        T value = own.withAttribute(RenamedFields.class, unknown).readValue(source);
+        unknown.check(
+                classes,
+                () -> {
+                    try {
+                        return own.forType(Object.class).readValue(source);
+                    } catch (IOException impossible) {
+                        throw new UncheckedIOException(impossible);
+                    }
+                });
+        return value;
     }
 
     @Override
@@ -249,7 +278,8 @@ record JsonCodec<T extends @Nullable Object>(
                 stricter,
                 marks,
                 values,
-                fallback);
+                fallback,
+                exactness.with(Codec::withAnyText));
     }
 
     @Override
@@ -262,7 +292,8 @@ record JsonCodec<T extends @Nullable Object>(
                 stricter,
                 marks,
                 values,
-                fallback);
+                fallback,
+                exactness.with(Codec::withoutTruncation));
     }
 
     @Override
@@ -275,6 +306,28 @@ record JsonCodec<T extends @Nullable Object>(
                 null,
                 marks,
                 values == null ? null : values.allowingShared(),
-                fallback);
+                fallback,
+                exactness.with(Codec::deterministic));
+    }
+
+    @Override
+    public Codec<T> inClusterVersion(int version) {
+        return ClusterFeature.EXACT_JSON.isIn(version) == (exactness.comparison() != null)
+                ? this
+                : exactness.counterpart().get();
+    }
+
+    @Override
+    public boolean isLossless() {
+        return exactness.isLossless();
+    }
+
+    @Override
+    public String difference(T written, T read, boolean allowsUntyped) {
+        ValueComparison comparison = exactness.comparison();
+        var found = comparison == null ? null : comparison.compare(written, read, allowsUntyped);
+        return found == null
+                ? ""
+                : found.describe(written == null ? Object.class : written.getClass());
     }
 }

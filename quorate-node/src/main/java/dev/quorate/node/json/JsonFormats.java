@@ -18,6 +18,13 @@ import com.fasterxml.jackson.databind.deser.DeserializerFactory;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
+import dev.quorate.mapping.TypeGraph;
+import dev.quorate.mapping.ValueComparison;
+import dev.quorate.mapping.jackson2.BeanShapes;
+import dev.quorate.mapping.jackson2.CompositeKeys;
+import dev.quorate.mapping.jackson2.Jackson2Mapping;
+import dev.quorate.mapping.jackson2.ReportedFields;
+import dev.quorate.mapping.jackson2.SealedTypes;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
@@ -28,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +67,14 @@ public final class JsonFormats {
     private final List<Module> modules;
     private final boolean areFound;
     private final @Nullable ClassPathModules fallback;
+
+    /// False for the mapping before cluster version 7.
+    private final boolean isExact;
+
+    private final Supplier<JsonFormats> counterpart;
+    private final Map<Use, ValueComparison> comparisons = new ConcurrentHashMap<>();
+    private final Supplier<ObjectMapper> replies =
+            Exactness.once(() -> ReportedFields.in(currentMapper(Use.ROW)));
     private final Map<Strictness, ObjectMapper> strict = new ConcurrentHashMap<>();
     private final Map<Use, ObjectMapper> current = new ConcurrentHashMap<>();
     private final Map<Use, ObjectMapper> legacy = new ConcurrentHashMap<>();
@@ -77,6 +93,27 @@ public final class JsonFormats {
         this.modules = List.copyOf(modules);
         this.areFound = areFound;
         this.fallback = fallback;
+        isExact = true;
+        counterpart = Exactness.once(() -> new JsonFormats(this));
+    }
+
+    /// The former mapping with the same modules.
+    private JsonFormats(JsonFormats exact) {
+        modules = exact.modules;
+        areFound = exact.areFound;
+        fallback = exact.fallback;
+        isExact = false;
+        counterpart = () -> exact;
+    }
+
+    /// Why a codec cannot store any value of its type completely; empty if it can.
+    public static String lossOf(Codec<?> codec) {
+        return codec instanceof JsonCodec<?> json ? json.exactness().loss() : "";
+    }
+
+    /// Whether the application has added any modules.
+    public boolean hasModules() {
+        return !modules.isEmpty();
     }
 
     /// A class as these formats see it: their modules change types such as `Optional`.
@@ -91,7 +128,19 @@ public final class JsonFormats {
     public <T extends @Nullable Object> Codec<T> codec(Use use, JavaType type, String name) {
         ObjectMapper mapper = current.computeIfAbsent(use, this::currentMapper);
         TypeCheck check = TypeCheck.of(mapper, type, name);
-        check.warnings().forEach(warning -> LOG.warn("Type may not load back equal: {}", warning));
+        if (isExact) {
+            check.warnings()
+                    .forEach(warning -> LOG.warn("Type may not load back equal: {}", warning));
+        }
+        Exactness<T> exactness =
+                new Exactness<T>(
+                        isExact
+                                ? comparisons.computeIfAbsent(
+                                        use, _ -> new ValueComparison(new Jackson2Mapping(mapper)))
+                                : null,
+                        !isExact || (!check.hasUntyped() && Exactness.isPlain(type)),
+                        check.loss(),
+                        Exactness.once(() -> this.<T>counterpartOf(use, type, name)));
         ObjectMapper content =
                 strictMapper(
                         new Strictness(use, check.hasUntyped(), /* omitsEmpty= */ use == Use.STATE),
@@ -101,11 +150,32 @@ public final class JsonFormats {
                         new SinceVersions(mapper, check.version()),
                         use == Use.STATE ? check.retiredFields() : check.writtenFields(),
                         writer(content, type));
+        if (use == Use.ROW) {
+            return rowCodec(mapper, content, type, check, versions, exactness);
+        }
+        return serviceCodec(use, type, name, check, versions, exactness);
+    }
+
+    /// The former mapping does not accept all types. No older node can host the others.
+    private <T extends @Nullable Object> Codec<T> counterpartOf(
+            Use use, JavaType type, String name) {
+        try {
+            return counterpart.get().<T>codec(use, type, name);
+        } catch (IllegalArgumentException _) {
+            return this.<T>codec(use, type, name);
+        }
+    }
+
+    private <T extends @Nullable Object> Codec<T> serviceCodec(
+            Use use,
+            JavaType type,
+            String name,
+            TypeCheck check,
+            JsonCodec.Evolution versions,
+            Exactness<T> exactness) {
+        ObjectMapper mapper = current.computeIfAbsent(use, this::currentMapper);
         ValueCheck values =
                 ValueCheck.of(mapper, check.hasBeans(), /* findsShared= */ use == Use.STATE);
-        if (use == Use.ROW) {
-            return rowCodec(mapper, content, type, check, versions);
-        }
         // other values may be replies, whose encoding must not fail where earlier releases succeed
         ValueCheck states = use == Use.STATE ? values : null;
         UnaryOperator<JsonGenerator> marks = out -> new OrderWriter(out, use == Use.STATE);
@@ -124,7 +194,8 @@ public final class JsonFormats {
                         null,
                         out -> out,
                         states,
-                        other);
+                        other,
+                        exactness.with(Codec::legacy));
         Codec<T> stricter =
                 new JsonCodec<T>(
                         reader(exact, type),
@@ -134,7 +205,8 @@ public final class JsonFormats {
                         null,
                         marks,
                         values,
-                        _ -> null);
+                        _ -> null,
+                        exactness.with(Codec::strict));
         return new JsonCodec<T>(
                 reader(mapper, type),
                 writer(mapper, type),
@@ -143,16 +215,18 @@ public final class JsonFormats {
                 stricter,
                 marks,
                 states,
-                other);
+                other,
+                exactness);
     }
 
     /// Both variants write the same bytes; only the strict one refuses unknown fields.
-    private static <T extends @Nullable Object> Codec<T> rowCodec(
+    private <T extends @Nullable Object> Codec<T> rowCodec(
             ObjectMapper plain,
             ObjectMapper exact,
             JavaType type,
             TypeCheck check,
-            JsonCodec.Evolution versions) {
+            JsonCodec.Evolution versions,
+            Exactness<T> exactness) {
         ObjectWriter writer =
                 writer(exact, type)
                         .withAttribute(
@@ -175,16 +249,21 @@ public final class JsonFormats {
                         null,
                         out -> out,
                         values,
-                        _ -> null);
+                        _ -> null,
+                        exactness.with(Codec::strict));
         return new JsonCodec<T>(
-                readers.apply(plain),
+                isExact && (!TypeGraph.isOfJdk(type.getRawClass()) || type.hasGenericTypes())
+                        ? readers.apply(replies.get())
+                                .withAttribute(JsonCodec.REPLY_CLASSES, new Jackson2Mapping(plain))
+                        : readers.apply(plain),
                 writer,
                 versions,
                 null,
                 stricter,
                 out -> out,
                 values,
-                _ -> null);
+                _ -> null,
+                exactness);
     }
 
     private static ObjectReader reader(ObjectMapper mapper, JavaType type) {
@@ -223,10 +302,7 @@ public final class JsonFormats {
     }
 
     private ObjectMapper currentMapper(Use use) {
-        ObjectMapper mapper =
-                base(use)
-                        .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
-                        .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
+        ObjectMapper mapper = Jackson2Mapping.keepZones(base(use));
         // a number has no zone, and Jackson misreads some negative ones
         for (Class<?> time :
                 List.of(Instant.class, Duration.class, OffsetDateTime.class, ZonedDateTime.class)) {
@@ -259,8 +335,12 @@ public final class JsonFormats {
                         ? BeanDeserializerFactory.instance
                         : new OrderReaders(new DeserializerFactoryConfig(), use == Use.STATE);
         ObjectMapper mapper =
-                new ObjectMapper(factory, null, new DefaultDeserializationContext.Impl(readers))
-                        .setAnnotationIntrospector(new SealedTypes())
+                Jackson2Mapping.begin(
+                                new ObjectMapper(
+                                        factory,
+                                        null,
+                                        new DefaultDeserializationContext.Impl(readers)),
+                                isExact)
                         .registerModules(
                                 new CollectionsModule(use),
                                 new Jdk8Module(),
@@ -272,6 +352,9 @@ public final class JsonFormats {
             // the release that found modules did not use their annotations, which can rename
             // properties
             mapper.setAnnotationIntrospector(new SealedTypes());
+        }
+        if (isExact) {
+            Jackson2Mapping.finish(mapper);
         }
         return use == Use.REPLY
                 ? mapper

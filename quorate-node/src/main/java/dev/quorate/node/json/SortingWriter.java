@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.ContainerSerializer;
 import com.fasterxml.jackson.databind.ser.ContextualSerializer;
+import dev.quorate.mapping.jackson2.CompositeKeys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -3,6 +3,7 @@ package dev.quorate.node.json;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -26,6 +27,10 @@ import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.quorate.mapping.MappedClass;
+import dev.quorate.mapping.MappingRules.KeyForm;
+import dev.quorate.mapping.jackson2.CompositeKeys;
+import dev.quorate.mapping.jackson2.Jackson2Mapping;
 import dev.quorate.service.Since;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
@@ -51,6 +56,7 @@ final class TypeCheck {
     private final String name;
     private final Set<JavaType> seen = new HashSet<>();
     private final List<String> warnings = new ArrayList<>();
+    private final List<String> losses = new ArrayList<>();
     private int version = 1;
     private boolean hasUntyped;
     private boolean namesClasses;
@@ -81,6 +87,11 @@ final class TypeCheck {
     /// Types of which only some values are decoded to equal ones.
     List<String> warnings() {
         return warnings;
+    }
+
+    /// The first field that no value keeps; empty if there is none.
+    String loss() {
+        return losses.isEmpty() ? "" : losses.getFirst();
     }
 
     /// Whether values need a [ValueCheck]. Records without getters do not.
@@ -253,7 +264,9 @@ final class TypeCheck {
                     path,
                     "it cannot be the key of a map; use a text, a number, an enum or a record");
         }
-        if (key.isJavaLangObject() || key.isEnumType() || CompositeKeys.isComposite(key, config)) {
+        if (key.isJavaLangObject()
+                || key.isEnumType()
+                || CompositeKeys.formOf(key, config) == KeyForm.JSON) {
             visit(key, path);
         }
     }
@@ -316,8 +329,22 @@ final class TypeCheck {
                 }
             }
         }
+        MappedClass mapped = new Jackson2Mapping(mapper).describe(type.getRawClass());
         for (AnnotatedField field : bean.getClassInfo().fields()) {
-            if (!known.contains(field.getName())
+            JsonProperty declared = field.getAnnotation(JsonProperty.class);
+            if (!field.isTransient()
+                    && !mapped.writes(field.getAnnotated())
+                    && !mapped.ignores(field.getAnnotated())
+                    && (type.isRecordType()
+                            || (declared != null
+                                    && declared.access() == JsonProperty.Access.WRITE_ONLY))) {
+                losses.add(
+                        describe(
+                                field.getType(),
+                                path + "." + field.getName(),
+                                "the field is never written; remove WRITE_ONLY from it, or"
+                                        + " @JsonIgnore from a getter of its name"));
+            } else if (!known.contains(field.getName())
                     && !field.isTransient()
                     && !field.hasAnnotation(JsonIgnore.class)) {
                 warnings.add(

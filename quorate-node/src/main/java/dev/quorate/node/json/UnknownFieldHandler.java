@@ -6,8 +6,9 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.deser.BuilderBasedDeserializer;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
+import dev.quorate.mapping.jackson2.BeanShapes;
+import dev.quorate.mapping.jackson2.ReportedFields;
 import dev.quorate.service.UnknownField;
 import dev.quorate.types.PrintableText;
 import java.io.IOException;
@@ -43,10 +44,7 @@ final class UnknownFieldHandler extends DeserializationProblemHandler {
             Object bean,
             String name)
             throws IOException {
-        Class<?> type = bean instanceof Class<?> named ? named : bean.getClass();
-        if (reader instanceof BuilderBasedDeserializer) {
-            type = builtBy(type, context);
-        }
+        Class<?> type = ReportedFields.classOf(reader, bean, context);
         if (logged.contains(type) || written.computeIfAbsent(type, this::namesOf).test(name)) {
             return false;
         }
@@ -63,13 +61,6 @@ final class UnknownFieldHandler extends DeserializationProblemHandler {
             LOG.warn("Field ignored: {}", sentence);
         }
         return true;
-    }
-
-    private static Class<?> builtBy(Class<?> builder, DeserializationContext context) {
-        var bean = context.getConfig().introspect(context.constructType(builder));
-        var names = bean.findPOJOBuilderConfig();
-        var build = bean.findMethod(names == null ? "build" : names.buildMethodName, null);
-        return build == null ? builder : build.getRawReturnType();
     }
 
     /// The names that this program itself may write for a class.

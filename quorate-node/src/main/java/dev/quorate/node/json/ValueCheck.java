@@ -12,6 +12,8 @@ import com.fasterxml.jackson.databind.deser.impl.SetterlessProperty;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.quorate.mapping.jackson2.BeanShapes;
+import dev.quorate.mapping.jackson2.CompositeKeys;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;

@@ -189,7 +189,7 @@ final class RemoteTransactions {
 
     private Bytes ask(String name, Procedure procedure, Supplier<@Nullable Object> code) {
         try {
-            return procedure.replies().encode(code.get());
+            return procedure.replies().encodeReply(code.get());
         } catch (Refusal refusal) {
             throw RemoteError.of(EntityResult.Refused.of("", procedure.formats(), refusal));
         } catch (Throwable failure) {

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import dev.quorate.mapping.jackson2.SealedTypes;
 import dev.quorate.node.Json;
 import dev.quorate.service.Codec;
 import dev.quorate.service.Since;

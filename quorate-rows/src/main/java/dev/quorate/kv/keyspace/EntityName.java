@@ -64,7 +64,7 @@ public record EntityName(String type, Bytes name) {
         return type.substring(type.indexOf(OUTBOX) + OUTBOX.length() + 1);
     }
 
-    /// The rest that [#inOutbox] has got.
+    /// The rest that [#inOutbox] has got, or the idempotency key of a result.
     public String rest() {
         return name.slice(keyLength() + 1, name.length()).toUtf8();
     }
@@ -72,6 +72,16 @@ public record EntityName(String type, Bytes name) {
     /// The entity that has this row in its outbox.
     public EntityName owner() {
         return new EntityName(type.substring(0, type.indexOf(OUTBOX)), name.slice(0, keyLength()));
+    }
+
+    /// The key of the entity to which this row belongs.
+    public String key() {
+        return name.slice(0, keyLength()).toUtf8();
+    }
+
+    /// The type of the kept results of a type.
+    public static String resultsOf(String type) {
+        return type + RESULTS;
     }
 
     /// The name of the kept result of a transaction, in the slot of its idempotency key.

@@ -14,6 +14,7 @@ import dev.quorate.node.call.BodyScope;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityCall;
 import dev.quorate.node.call.EntityHost;
+import dev.quorate.node.call.ServiceRequests;
 import dev.quorate.node.memory.ServiceBudget;
 import dev.quorate.read.GroupQuery;
 import dev.quorate.service.CommandRefused;
@@ -72,7 +73,8 @@ final class OpenTransaction implements Transaction {
                     return apply(
                             service.name(),
                             copy,
-                            DataVersion.codec(service.commands(), field).encodeRequest(command),
+                            ServiceRequests.verified(
+                                    DataVersion.codec(service.commands(), field), command),
                             field);
                 });
     }

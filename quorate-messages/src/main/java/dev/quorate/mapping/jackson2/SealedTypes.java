@@ -1,4 +1,4 @@
-package dev.quorate.node.json;
+package dev.quorate.mapping.jackson2;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JavaType;
@@ -9,33 +9,33 @@ import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeResolverBuilder;
 import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
-import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.time.ZoneId;
+import dev.quorate.mapping.MappingRules;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Adds the property `type` to values of sealed interfaces without annotations of their own.
-final class SealedTypes extends JacksonAnnotationIntrospector {
+///
+/// @hidden
+public final class SealedTypes extends JacksonAnnotationIntrospector {
     private static final long serialVersionUID = 1L;
 
     @Override
     public @Nullable TypeResolverBuilder<?> findTypeResolver(
             MapperConfig<?> config, AnnotatedClass type, JavaType base) {
         TypeResolverBuilder<?> annotated = super.findTypeResolver(config, type, base);
-        return annotated != null || !isHierarchy(type.getRawType())
+        return annotated != null || !MappingRules.isHierarchy(type.getRawType())
                 ? annotated
                 : new StdTypeResolverBuilder()
                         .init(JsonTypeInfo.Id.NAME, null)
                         .inclusion(JsonTypeInfo.As.PROPERTY)
-                        .typeProperty("type");
+                        .typeProperty(MappingRules.TYPE_PROPERTY);
     }
 
     @Override
     public @Nullable List<NamedType> findSubtypes(Annotated type) {
         List<NamedType> annotated = super.findSubtypes(type);
-        if (annotated != null || !isHierarchy(type.getRawType())) {
+        if (annotated != null || !MappingRules.isHierarchy(type.getRawType())) {
             return annotated;
         }
         List<NamedType> permitted = new ArrayList<>();
@@ -43,13 +43,5 @@ final class SealedTypes extends JacksonAnnotationIntrospector {
             permitted.add(new NamedType(one, one.getSimpleName()));
         }
         return permitted;
-    }
-
-    /// Some sealed classes of the JDK are plain values, whose subclasses are hidden.
-    static boolean isHierarchy(Class<?> type) {
-        return type.isSealed()
-                && type != ZoneId.class
-                && type != InetAddress.class
-                && type != ByteBuffer.class;
     }
 }

@@ -1,4 +1,4 @@
-package dev.quorate.node.json;
+package dev.quorate.mapping.jackson2;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -9,21 +9,23 @@ import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up how a mapper writes and reads records and beans.
-record BeanShapes(ObjectMapper mapper) {
+///
+/// @hidden
+public record BeanShapes(ObjectMapper mapper) {
     /// Null unless the type is written property by property.
-    @Nullable BeanSerializerBase writer(JavaType type) {
+    public @Nullable BeanSerializerBase writer(JavaType type) {
         try {
             return (Object) mapper.getSerializerProviderInstance().findValueSerializer(type)
                             instanceof BeanSerializerBase bean
                     ? bean
                     : null;
-        } catch (JsonMappingException _) {
+        } catch (JsonMappingException unmapped) {
             return null;
         }
     }
 
     /// Null unless the type is read property by property.
-    @Nullable BeanDeserializerBase reader(JavaType type) {
+    public @Nullable BeanDeserializerBase reader(JavaType type) {
         var context =
                 ((DefaultDeserializationContext) mapper.getDeserializationContext())
                         .createDummyInstance(mapper.getDeserializationConfig());
@@ -33,7 +35,7 @@ record BeanShapes(ObjectMapper mapper) {
                             && !bean.getValueInstantiator().canCreateUsingDelegate()
                     ? bean
                     : null;
-        } catch (JsonMappingException _) {
+        } catch (JsonMappingException unmapped) {
             return null;
         }
     }

@@ -1,0 +1,139 @@
+package dev.quorate.entities;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.Tasks;
+import dev.quorate.entity.wire.OutboxReport;
+import dev.quorate.message.Write;
+import dev.quorate.node.EntityClient;
+import dev.quorate.node.Quorate;
+import dev.quorate.node.call.ProgramShapes;
+import dev.quorate.node.json.Shape;
+import dev.quorate.node.json.ShapeFacts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What waits in outboxes keeps its shape on a real node, and goes with its type.
+@Tag("full")
+@Tag("always")
+class WaitingShapesTest {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
+    @TempDir Path directory;
+
+    record Order() implements Write<Long> {}
+
+    interface Before {
+        record Charge(long price) {}
+
+        record Book(long price) implements Write<Long> {}
+    }
+
+    interface After {
+        record Charge(long price, int quantity) {}
+
+        record Book(long price, int quantity) implements Write<Long> {}
+    }
+
+    private static final Entity<Long> ORDER =
+            Entity.of("order", 0L)
+                    .onWrite(
+                            Order.class,
+                            (order, _) -> {
+                                order.start(new Before.Charge(1999));
+                                order.send("ledger", "main", new Before.Book(1999));
+                                order.send("ledger", "main", new Before.Book(1999));
+                                return order.set(order.get() + 1);
+                            });
+    private static final Entity<Long> LEDGER =
+            Entity.of("ledger", 0L)
+                    .onWrite(
+                            Before.Book.class,
+                            (_, _) -> {
+                                throw new IllegalStateException("the ledger is closed");
+                            });
+    private static final Tasks FAILING =
+            Tasks.of()
+                    .on(
+                            Before.Charge.class,
+                            (_, _) -> {
+                                throw new IllegalStateException("the gateway is down");
+                            });
+
+    private Quorate start(Entities program) {
+        return Quorate.startSingle(directory, program);
+    }
+
+    private static long order(Quorate node) {
+        node.register(FAILING);
+        return node.entity(ORDER, "a").withDeadline(LIMIT).once("import").ask(new Order());
+    }
+
+    @BeforeEach
+    void leaveATaskAndTwoMessages() {
+        try (Quorate node = start(Entities.of(ORDER, LEDGER))) {
+            assertThat(order(node)).isOne();
+            assertThat(ProgramShapes.isStored(node.metadata().view(), "order")).isTrue();
+            await().atMost(LIMIT)
+                    .until(() -> {
+                        var view = node.metadata().view();
+                        Shape ledger = ProgramShapes.stored(view, "ledger");
+                        return ProgramShapes.forBackup(view)
+                                        .keySet()
+                                        .containsAll(List.of("order", "task#Charge"))
+                                && ledger != null
+                                && ledger.toString().contains(ShapeFacts.WAITS);
+                    });
+        }
+    }
+
+    @Test
+    void aChangedTaskOrMessageIsRefusedOnASingleNode() {
+        try (Quorate node = start(Entities.of(ORDER, LEDGER))) {
+            assertThatThrownBy(
+                            () -> node.register(Tasks.of().on(After.Charge.class, (_, _) -> null)))
+                    .hasMessageContaining("task Charge.quantity is new");
+            await().atMost(LIMIT).until(() -> node.ended().isDone());
+        }
+        Entity<Long> changed = Entity.of("ledger", 0L).onWrite(After.Book.class, (_, _) -> 0L);
+        assertThatThrownBy(() -> start(Entities.of(ORDER, changed)).close())
+                .hasMessageContaining("message Book.quantity is new");
+    }
+
+    @Test
+    void aDeletedTypeLeavesNoMessagesToItAndNoTasksOrIdempotencyKeys() {
+        try (Quorate node =
+                start(Entities.of(Entity.of("other", 0L)).retire("order").retire("ledger"))) {
+            deleteAll(node, "ledger");
+            assertThat(kindsIn(node)).containsExactly("task.Charge");
+            deleteAll(node, "order");
+            assertThat(node.entityClient().sizes().values()).allMatch(size -> size.count() == 0);
+        }
+        try (Quorate node = start(Entities.of(ORDER, LEDGER, Entity.of("other", 0L)))) {
+            assertThat(order(node)).isOne();
+            assertThat(kindsIn(node)).contains("task.Charge");
+        }
+    }
+
+    private static List<String> kindsIn(Quorate node) {
+        return node.entityClient().outbox().orElseThrow().backlog().stream()
+                .map(OutboxReport.Backlog::kind)
+                .toList();
+    }
+
+    private static void deleteAll(Quorate node, String type) {
+        await().atMost(LIMIT)
+                .until(() ->
+                        node.entityClient()
+                                .deleteSome(type)
+                                .equals(new EntityClient.Deleted(0, 0)));
+    }
+}

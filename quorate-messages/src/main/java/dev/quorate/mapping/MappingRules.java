@@ -1,0 +1,138 @@
+package dev.quorate.mapping;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.time.ZoneId;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Where the JSON of Quorate differs from Jackson's defaults. Each version of Jackson has an
+/// adapter that asks this class.
+///
+/// @hidden
+public final class MappingRules {
+    /// The property that names the class of a value of a sealed type.
+    public static final String TYPE_PROPERTY = "type";
+
+    private MappingRules() {}
+
+    /// Whether values of a type are written with [#TYPE_PROPERTY]. Some sealed classes of the JDK
+    /// are plain values, whose subclasses are hidden.
+    public static boolean isHierarchy(Class<?> type) {
+        return type.isSealed()
+                && type != ZoneId.class
+                && type != InetAddress.class
+                && type != ByteBuffer.class;
+    }
+
+    /// Whether [#fieldsWithoutGetter] can find any in a class.
+    public static boolean mayHideFields(Class<?> type) {
+        return !type.isRecord()
+                && !Enum.class.isAssignableFrom(type)
+                && !TypeGraph.fieldsOf(type).isEmpty();
+    }
+
+    /// The private fields that are written although Jackson finds no getter for them, because a
+    /// constructor, setter or builder takes them. Jackson misses the getter of `eTag`, for example.
+    ///
+    /// @param read the Java names of the properties that a constructor or setter takes
+    /// @param written the Java names of those that have a getter
+    /// @param builder null if the class has none
+    public static Set<String> fieldsWithoutGetter(
+            Class<?> type, Set<String> read, Set<String> written, @Nullable Class<?> builder) {
+        Set<String> names = new HashSet<>();
+        for (Field field : TypeGraph.fieldsOf(type)) {
+            String name = field.getName();
+            if (!written.contains(name) && (read.contains(name) || takes(builder, name))) {
+                names.add(name);
+            }
+        }
+        return names;
+    }
+
+    private static boolean takes(@Nullable Class<?> builder, String name) {
+        return builder != null
+                && Stream.of(builder.getDeclaredMethods())
+                        .anyMatch(
+                                one -> one.getParameterCount() == 1 && one.getName().equals(name));
+    }
+
+    /// Whether a getter must not be written beside one of these fields. Jackson would read it by
+    /// adding to the collection that it returns, which then has each element twice.
+    ///
+    /// @param fields from [#fieldsWithoutGetter]
+    public static boolean repeatsField(
+            Method getter, Set<String> fields, @Nullable Class<?> builder) {
+        String name = getter.getName();
+        Class<?> type = getter.getReturnType();
+        return builder == null
+                && (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type))
+                && fields.stream().anyMatch(one -> name.equalsIgnoreCase("get" + one))
+                && TypeGraph.declared(getter.getDeclaringClass(), "s" + name.substring(1), type)
+                        .isEmpty();
+    }
+
+    /// How the keys of a map are written.
+    public enum KeyForm {
+        /// As Jackson writes them: strings, numbers, enums, times, and what annotations define.
+        STANDARD,
+        /// As the key's own JSON.
+        JSON,
+        /// As the result of `toString`, if the class reads that back as the same key; else as JSON.
+        TEXT_OR_JSON
+    }
+
+    /// The form for keys of a class.
+    ///
+    /// @param isAnnotated whether `@JsonValue` or `@JsonKey` chooses a text
+    /// @param readsText whether a constructor or factory takes one string
+    public static KeyForm keyForm(Class<?> type, boolean isAnnotated, boolean readsText) {
+        if (Collection.class.isAssignableFrom(type)) {
+            return KeyForm.JSON;
+        }
+        if (type.isEnum()
+                || type.isArray()
+                || TypeGraph.isOfJdk(type)
+                || (isAnnotated && readsText)) {
+            return KeyForm.STANDARD;
+        }
+        return readsText && hasOwnToString(type) ? KeyForm.TEXT_OR_JSON : KeyForm.JSON;
+    }
+
+    private static boolean hasOwnToString(Class<?> type) {
+        // the one that the compiler generates for a record is final
+        return TypeGraph.declared(type, "toString")
+                .filter(method -> !(type.isRecord() && Modifier.isFinal(method.getModifiers())))
+                .isPresent();
+    }
+
+    /// Whether the name of a property is the JSON of a key, and not a text for its constructor.
+    ///
+    /// @param keys how the class of the keys is mapped
+    public static boolean isJsonKey(String name, KeyForm form, MappedClass keys) {
+        return form == KeyForm.TEXT_OR_JSON
+                ? keys.written().stream().anyMatch(one -> name.startsWith("{\"" + one + "\":"))
+                : name.startsWith("{") || name.startsWith("[");
+    }
+
+    /// The name of the property of a getter or setter, as Jackson 2 derives it: all leading
+    /// capitals become small letters.
+    public static String propertyName(String afterPrefix) {
+        StringBuilder name = new StringBuilder(afterPrefix);
+        for (int at = 0; at < name.length(); at++) {
+            char small = Character.toLowerCase(name.charAt(at));
+            if (small == name.charAt(at)) {
+                break;
+            }
+            name.setCharAt(at, small);
+        }
+        return name.toString();
+    }
+}

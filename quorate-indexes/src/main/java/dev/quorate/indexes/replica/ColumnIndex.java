@@ -41,13 +41,20 @@ record ColumnIndex(TableDefinition table, Column column, String field) {
         return table.nameOf(column);
     }
 
-    /// What a stored index must have been built with (rule X5).
+    /// What a stored index must have been built with (rules X5 and X10).
     String fingerprint(KeyMarks.Frozen marks) {
         return table.type().version()
                 + " "
                 + table.initialHash()
                 + " "
-                + marks.ids().get(table.type().name());
+                + marks.ids().get(table.type().name())
+                + " "
+                + table.classesHash();
+    }
+
+    /// Names the progress of its comparison in the background, beside that of its build.
+    String auditField() {
+        return "audit " + field;
     }
 
     /// Whether filters can use it.

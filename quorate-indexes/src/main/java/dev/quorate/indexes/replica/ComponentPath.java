@@ -1,6 +1,8 @@
 package dev.quorate.indexes.replica;
 
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.quorate.mapping.KotlinType;
+import dev.quorate.mapping.TypeGraph;
 import dev.quorate.tables.InvalidInput;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
@@ -95,15 +97,28 @@ record ComponentPath(List<Map<Class<?>, Method>> steps, Set<Class<?>> types) {
                         && !Modifier.isStatic(method.getModifiers())
                         && !name.equals("getClass")
                         && name.matches("(get|is)\\p{Lu}.*")) {
-                    accessors.put(
+                    String property =
                             name.startsWith("is")
                                     ? name
-                                    : Character.toLowerCase(name.charAt(3)) + name.substring(4),
-                            method);
+                                    : Character.toLowerCase(name.charAt(3)) + name.substring(4);
+                    accessors.put(property, method);
+                    // Kotlin adds a suffix to the getter of a value class
+                    if (property.contains("-") && isPlainValue(type, property.split("-", 2)[0])) {
+                        accessors.put(property.split("-", 2)[0], method);
+                    }
                 }
             }
         }
         return accessors;
+    }
+
+    /// The getter of a `UInt` gives its bits as an int, which a column would misread.
+    private static boolean isPlainValue(Class<?> owner, String property) {
+        return TypeGraph.fieldsOf(owner).stream()
+                .filter(field -> field.getName().equals(property))
+                .map(KotlinType::of)
+                .anyMatch(declared ->
+                        declared != null && KotlinType.specialNumberIn(declared.type()).isEmpty());
     }
 
     private static Class<?> typeOf(Method accessor) {

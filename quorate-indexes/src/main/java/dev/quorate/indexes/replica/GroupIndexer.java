@@ -44,6 +44,7 @@ final class GroupIndexer {
     private volatile long committedPosition;
     private volatile long bytes;
     private volatile int share = 1;
+    private volatile boolean isOutdated;
 
     // guarded by this
     private @Nullable MarkedRows offered;
@@ -159,6 +160,11 @@ final class GroupIndexer {
     /// Why it is stopped, or was repaired lately; empty otherwise.
     synchronized String failure() {
         return isStopped || environment.nanos() - failedNanos < REPORTED_NANOS ? failure : "";
+    }
+
+    /// Whether an index that has served before is being compared, and does not serve until then.
+    synchronized boolean isOutdated() {
+        return isOutdated && !isStopped;
     }
 
     long bytes() {
@@ -317,6 +323,11 @@ final class GroupIndexer {
         if (current != null && !isPaused && index.step(current, share)) {
             release();
         }
+        isOutdated = index.isOutdated() && !isPaused;
+        String repaired = index.takeRepair();
+        if (!repaired.isEmpty()) {
+            failed(repaired);
+        }
         committedPosition = Math.max(committedPosition, index.commit(durableIndex));
         if (index.needsCommit() && !isPaused) {
             commitWhenDue(index);
@@ -334,9 +345,11 @@ final class GroupIndexer {
         }
         // a build leaves half of its thread's time to the writes, and less if it stands for several
         // (rule G11)
-        return current == null
-                ? -1
-                : index.isBuilding() ? (environment.nanos() - begunNanos) / share : 0;
+        long tookNanos = environment.nanos() - begunNanos;
+        if (current == null) {
+            return -1;
+        }
+        return index.isBuilding() ? tookNanos / share : index.isAuditing() ? tookNanos : 0;
     }
 
     private void commitWhenDue(OpenIndex index) throws IOException {

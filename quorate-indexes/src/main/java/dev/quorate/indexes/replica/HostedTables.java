@@ -158,6 +158,7 @@ public final class HostedTables implements TableHost {
         Map<String, String> unfit = new TreeMap<>();
         List<String> failures = new ArrayList<>();
         long bytes = 0;
+        boolean isOutdated = false;
         for (ReplicaTables replica : replicas.values()) {
             replica.progress()
                     .forEach(one ->
@@ -176,6 +177,7 @@ public final class HostedTables implements TableHost {
             GroupIndexer indexer = replica.indexer();
             if (indexer != null) {
                 bytes += indexer.bytes();
+                isOutdated |= indexer.isOutdated();
                 failures.add(indexer.failure());
             }
         }
@@ -183,7 +185,8 @@ public final class HostedTables implements TableHost {
                 List.copyOf(progress.values()),
                 bytes,
                 failures.stream().filter(one -> !one.isEmpty()).limit(3).toList(),
-                List.copyOf(unfit.values()));
+                List.copyOf(unfit.values()),
+                isOutdated);
     }
 
     @Override

@@ -20,6 +20,11 @@ public interface IndexEnvironment {
         return 1;
     }
 
+    /// Identifies the whole program. After it has changed, indexes are compared in the background.
+    default String program() {
+        return CodeIdentity.ofProgram();
+    }
+
     /// Opens the files of a group's indexes, and creates their directory.
     Directory open(GroupId group) throws IOException;
 

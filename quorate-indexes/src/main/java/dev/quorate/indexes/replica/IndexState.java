@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// What the indexes of a replica reflect. A Lucene commit has it, too.
 ///
 /// @param position of the marks: all changes before it are indexed
-/// @param progress by the field of each index
+/// @param progress by the field of each index, and by its [ColumnIndex#auditField]
 record IndexState(long position, Map<String, Progress> progress) {
     static final IndexState EMPTY = new IndexState(0, Map.of());
 
@@ -26,6 +26,10 @@ record IndexState(long position, Map<String, Progress> progress) {
     record Progress(String fingerprint, int vshards, @Nullable Bytes after, long rows) {
         Progress(String fingerprint) {
             this(fingerprint, 0, null, 0);
+        }
+
+        boolean isAtStart() {
+            return vshards == 0 && after == null;
         }
 
         boolean isReady() {

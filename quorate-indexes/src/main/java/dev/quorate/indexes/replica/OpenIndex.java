@@ -6,9 +6,12 @@ import dev.quorate.tables.store.IndexFormat;
 import dev.quorate.tables.store.VerifiedDirectory;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.PrintableText;
+import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +75,24 @@ final class OpenIndex implements AutoCloseable {
 
     private volatile boolean isChanged;
 
+    /// The indexes that were complete at the start, and must be compared before they serve again.
+    private final Set<String> outdated = new HashSet<>();
+
+    /// What a comparison in the background has repaired, until [#takeRepair]; empty for nothing.
+    private volatile String repair = "";
+
+    /// Why all rows are read. Each has its own progress for each index.
+    private enum Pass {
+        /// The index does not serve the vShards that are not done.
+        BUILD,
+        /// The index serves meanwhile (rule X10).
+        AUDIT;
+
+        String fieldOf(ColumnIndex index) {
+            return this == BUILD ? index.field() : index.auditField();
+        }
+    }
+
     /// Verifies and opens the last commit, and drops the indexes that are not declared any more.
     OpenIndex(
             GroupId group,
@@ -112,7 +133,9 @@ final class OpenIndex implements AutoCloseable {
             committed = IndexState.decode(writer.getLiveCommitData());
             position = committed.position();
             for (Map.Entry<String, IndexState.Progress> stored : committed.progress().entrySet()) {
-                if (indexes.stream().anyMatch(one -> one.field().equals(stored.getKey()))) {
+                if (indexes.stream()
+                        .anyMatch(one ->
+                                List.of(one.field(), one.auditField()).contains(stored.getKey()))) {
                     progress.put(stored.getKey(), stored.getValue());
                 } else {
                     writer.deleteDocuments(new Term(ColumnIndex.INDEX, stored.getKey()));
@@ -140,8 +163,30 @@ final class OpenIndex implements AutoCloseable {
 
     /// Whether an index is incomplete.
     boolean isBuilding() {
-        return progress.size() < indexes.size()
-                || progress.values().stream().anyMatch(one -> !one.isReady());
+        return isIncomplete(Pass.BUILD);
+    }
+
+    /// Whether an index serves, while it is compared with its rows after a change of the program.
+    boolean isAuditing() {
+        return isIncomplete(Pass.AUDIT);
+    }
+
+    /// Whether an index that has served before does not, until it is compared.
+    boolean isOutdated() {
+        return !outdated.isEmpty();
+    }
+
+    private boolean isIncomplete(Pass pass) {
+        return indexes.stream()
+                .map(index -> progress.get(pass.fieldOf(index)))
+                .anyMatch(one -> one == null || !one.isReady());
+    }
+
+    /// Describes a repair since the last call; empty if there was none.
+    String takeRepair() {
+        String last = repair;
+        repair = "";
+        return last;
     }
 
     /// Indexes some marked keys, and builds a part of an incomplete index.
@@ -151,19 +196,50 @@ final class OpenIndex implements AutoCloseable {
     /// @return whether it has reached these rows
     boolean step(MarkedRows rows, int share) throws IOException {
         IndexState before = state();
-        indexes.forEach(index -> progress.put(index.field(), before.of(index, rows.marks())));
-        if (progress.values().stream().allMatch(one -> one.vshards() == 0 && one.after() == null)) {
+        indexes.forEach(index -> begin(index, before, rows));
+        if (indexes.stream().map(this::progressOf).allMatch(IndexState.Progress::isAtStart)) {
             position = rows.marks().next();
         }
         readIndex = Math.max(readIndex, rows.frozen().status().index());
         IndexDocuments documents = new IndexDocuments(reader);
         followMarks(rows, documents);
-        build(rows, documents, Math.min(share, environment.threads()));
+        build(Pass.BUILD, rows, documents, Math.min(share, environment.threads()));
+        reopenIfChanged();
+        boolean hasReached = position == rows.marks().next() && !isBuilding();
+        // only then is each difference a fault
+        if (hasReached && isAuditing()) {
+            build(Pass.AUDIT, rows, new IndexDocuments(reader), 1);
+            reopenIfChanged();
+        }
+        indexes.stream()
+                .filter(one -> progressOf(one).isReady())
+                .forEach(one -> outdated.remove(one.field()));
+        return hasReached && !isAuditing();
+    }
+
+    /// Drops the progress that does not hold for these rows and this program.
+    private void begin(ColumnIndex index, IndexState before, MarkedRows rows) {
+        IndexState.Progress own = before.of(index, rows.marks());
+        IndexState.Progress stored = progress.put(index.field(), own);
+        if (stored != null && stored.isReady() && !own.isReady()) {
+            outdated.add(index.field());
+        }
+        String program = environment.program();
+        IndexState.Progress audit = progress.get(index.auditField());
+        if (own.isAtStart()) {
+            // the build compares all rows
+            progress.put(
+                    index.auditField(), new IndexState.Progress(program, VShardId.COUNT, null, 0));
+        } else if (audit == null || !audit.fingerprint().equals(program)) {
+            progress.put(index.auditField(), new IndexState.Progress(program));
+        }
+    }
+
+    private void reopenIfChanged() throws IOException {
         if (isChanged) {
             isChanged = false;
             reopen();
         }
-        return position == rows.marks().next() && !isBuilding();
     }
 
     private void reopen() throws IOException {
@@ -206,7 +282,11 @@ final class OpenIndex implements AutoCloseable {
     }
 
     private IndexState.Progress progressOf(ColumnIndex index) {
-        return Objects.requireNonNull(progress.get(index.field()));
+        return progressOf(Pass.BUILD, index);
+    }
+
+    private IndexState.Progress progressOf(Pass pass, ColumnIndex index) {
+        return Objects.requireNonNull(progress.get(pass.fieldOf(index)));
     }
 
     private void update(ColumnIndex index, String key, @Nullable Object value) throws IOException {
@@ -218,10 +298,11 @@ final class OpenIndex implements AutoCloseable {
         }
     }
 
-    private void build(MarkedRows rows, IndexDocuments documents, int threads) throws IOException {
+    private void build(Pass pass, MarkedRows rows, IndexDocuments documents, int threads)
+            throws IOException {
         List<SharedWork.Part> pages = new ArrayList<>();
         try {
-            readPages(rows, documents, threads, pages);
+            readPages(pass, rows, documents, threads, pages);
         } finally {
             SharedWork.run(pages, threads, environment); // the progress already counts them
         }
@@ -234,18 +315,22 @@ final class OpenIndex implements AutoCloseable {
 
     /// The indexes of a table that are equally far share each page of rows.
     private void readPages(
-            MarkedRows rows, IndexDocuments documents, int threads, List<SharedWork.Part> pages)
+            Pass pass,
+            MarkedRows rows,
+            IndexDocuments documents,
+            int threads,
+            List<SharedWork.Part> pages)
             throws IOException {
         long bytes = 0;
         int pageRows = threads == 1 ? stepRows : Math.ceilDiv(stepRows, PAGES_PER_THREAD);
         for (int left = threads * stepRows;
-                left > 0 && bytes < threads * STEP_BYTES && isBuilding(); ) {
+                left > 0 && bytes < threads * STEP_BYTES && isIncomplete(pass); ) {
             ColumnIndex first =
                     indexes.stream()
-                            .filter(one -> !progressOf(one).isReady())
+                            .filter(one -> !progressOf(pass, one).isReady())
                             .findFirst()
                             .orElseThrow();
-            IndexState.Progress from = progressOf(first);
+            IndexState.Progress from = progressOf(pass, first);
             StoredTable.Page page =
                     new StoredTable(first.table(), rows.frozen())
                             .entities(from.vshards(), from.after(), Math.min(left, pageRows));
@@ -255,13 +340,13 @@ final class OpenIndex implements AutoCloseable {
                             : from.vshards();
             List<ColumnIndex> sharing = new ArrayList<>();
             for (ColumnIndex index : indexes) {
-                IndexState.Progress own = progressOf(index);
+                IndexState.Progress own = progressOf(pass, index);
                 if (index.table().table().equals(first.table().table())
                         && own.vshards() == from.vshards()
                         && Objects.equals(own.after(), from.after())) {
                     sharing.add(index);
                     progress.put(
-                            index.field(),
+                            pass.fieldOf(index),
                             new IndexState.Progress(
                                     own.fingerprint(),
                                     next,
@@ -269,13 +354,14 @@ final class OpenIndex implements AutoCloseable {
                                     own.rows() + page.rows().size()));
                 }
             }
-            pages.add(() -> compare(sharing, from, page));
+            pages.add(() -> compare(pass, sharing, from, page));
             left -= page.rows().size();
             bytes += page.rows().stream().mapToLong(StoredRow::bytes).sum();
         }
     }
 
-    private void compare(List<ColumnIndex> sharing, IndexState.Progress from, StoredTable.Page page)
+    private void compare(
+            Pass pass, List<ColumnIndex> sharing, IndexState.Progress from, StoredTable.Page page)
             throws IOException {
         IndexDocuments documents = new IndexDocuments(reader);
         for (ColumnIndex index : sharing) {
@@ -285,7 +371,14 @@ final class OpenIndex implements AutoCloseable {
                     from.after(),
                     page,
                     unfit,
-                    (key, value) -> update(index, key, value));
+                    (key, value) -> {
+                        update(index, key, value);
+                        if (pass == Pass.AUDIT) {
+                            repair =
+                                    "the program has changed, and the index %s had an outdated value for the entity %s"
+                                            .formatted(index.name(), PrintableText.line(key));
+                        }
+                    });
         }
     }
 

@@ -27,13 +27,15 @@ import org.jspecify.annotations.Nullable;
 /// @param paths by the names of the declared columns
 /// @param indexed the columns that have an index
 /// @param initialHash of the type's initial value, which entities without a stored value show
+/// @param classesHash see [CodeIdentity#ofClasses]
 public record TableDefinition(
         EntityType type,
         EntityType.@Nullable Elements collection,
         Table table,
         Map<String, ComponentPath> paths,
         List<Column> indexed,
-        long initialHash) {
+        long initialHash,
+        long classesHash) {
     /// The column with the stored values.
     public static final String RECORD = "_record";
 
@@ -87,7 +89,8 @@ public record TableDefinition(
                         Table.of(name, columns.toArray(Column[]::new)),
                         Map.copyOf(paths),
                         List.of(),
-                        Hash64.of(type.value().encode(type.initial().get())));
+                        Hash64.of(type.value().encode(type.initial().get())),
+                        CodeIdentity.ofClasses(type.valueClass()));
         definition.tableWithRecords().requireStorable();
         return definition;
     }
@@ -113,7 +116,8 @@ public record TableDefinition(
                 Stream.concat(indexed.stream(), names.stream().map(table::column))
                         .distinct()
                         .toList(),
-                initialHash);
+                initialHash,
+                classesHash);
     }
 
     /// The same for the type that a node hosts, which may have further handlers.

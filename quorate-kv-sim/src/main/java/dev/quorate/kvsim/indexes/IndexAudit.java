@@ -99,12 +99,27 @@ final class IndexAudit {
         }
     }
 
-    /// Returns whether it could search.
+    /// Compares all replicas of a node, for each word.
+    void compareNow(NodeId node) {
+        for (EntityMachine machine : machinesOf(node)) {
+            try (FrozenEntities view = machine.view()) {
+                IndexedItems.WORDS.forEach(word -> {
+                    var _ = compare(node, view, word);
+                });
+            }
+        }
+    }
+
     private boolean compare(NodeId node, FrozenEntities view) {
+        return view instanceof Scannable
+                && compare(node, view, program.random.pick(IndexedItems.WORDS));
+    }
+
+    /// Returns whether it could search.
+    private boolean compare(NodeId node, FrozenEntities view, String word) {
         if (!(view instanceof Scannable table && view instanceof Indexed indexed)) {
             return false;
         }
-        String word = program.random.pick(IndexedItems.WORDS);
         long least = program.random.nextInt(10);
         Budget budget = new UnlimitedBudget();
         List<Tuple> rows = rowsOf(table.scan(TABLE, vshards, budget));

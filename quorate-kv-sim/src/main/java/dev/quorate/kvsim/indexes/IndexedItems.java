@@ -49,7 +49,21 @@ public final class IndexedItems {
                     .flatMap(tag -> IntStream.range(0, 4).mapToObj(i -> tag + i))
                     .toList();
 
-    record Item(@Nullable String colour, long price, String notes) {}
+    record Item(@Nullable String colour, long price, String notes) {
+        Item {
+            notes =
+                    SimIndexFiles.OTHER_HELPER.orElse(false)
+                            ? notes.replace("green", "grey")
+                            : notes;
+        }
+    }
+
+    /// The class [Item] of another program, which reads the same data as other values.
+    record ChangedItem(@Nullable String colour, long price, String notes) {
+        ChangedItem {
+            notes = Objects.toString(notes, "").replace("green", "grey");
+        }
+    }
 
     record Replace(Item item) implements Write<Boolean> {}
 
@@ -157,6 +171,46 @@ public final class IndexedItems {
                 program.cluster.storm(0.2);
             }
         }
+        check();
+        if (!restores && !rollsOut && random.chance(0.3)) {
+            deriveOtherValues();
+        }
+    }
+
+    /// One node runs other code for a while, and stores the indexes that this derives (rule X10).
+    private void deriveOtherValues() {
+        NodeId node = random.pick(program.nodes());
+        boolean changesClass = random.nextBoolean();
+        Entity<ChangedItem> changed =
+                Entity.of("item", new ChangedItem("red", 0, "blue"))
+                        .with(TAGS)
+                        .retire("Replace")
+                        .retire("Tag")
+                        .retire("Delete")
+                        .retire("Show");
+        Entities other =
+                Entities.of(changed)
+                        .with(
+                                EntityTable.of(
+                                                changed,
+                                                ITEMS.table().column("colour"),
+                                                ITEMS.table().column("price"),
+                                                ITEMS.table().column("notes"))
+                                        .indexed("colour", "price", "notes"));
+        program.atStart = usual -> changesClass ? other : usual;
+        files.hasOtherHelper = !changesClass;
+        files.harmed.add(node); // so that it may report repairs
+        program.restart(node, () -> {});
+        program.cluster.simulation().run(Duration.ofSeconds(6));
+        program.atStart = UnaryOperator.identity();
+        files.hasOtherHelper = false;
+        program.restart(node, () -> {});
+        if (changesClass) {
+            audit.compareNow(node);
+        } else {
+            program.cluster.simulation().run(Duration.ofSeconds(6));
+        }
+        program.count(changesClass ? "changed classes" : "changed helpers");
         check();
     }
 

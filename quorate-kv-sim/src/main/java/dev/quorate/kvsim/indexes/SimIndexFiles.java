@@ -34,6 +34,12 @@ final class SimIndexFiles {
     /// The nodes on which that has happened to files.
     final Set<NodeId> harmed = new TreeSet<>();
 
+    /// Set while the indexing of a program runs whose helper derives other values.
+    static final ScopedValue<Boolean> OTHER_HELPER = ScopedValue.newInstance();
+
+    /// Whether the process that starts next has that helper.
+    boolean hasOtherHelper;
+
     private final SimEntities program;
     private final Prng random;
     private final IndexEnvironment.Pace pace;
@@ -55,7 +61,13 @@ final class SimIndexFiles {
     IndexEnvironment of(StoreProcess process) {
         Map<GroupId, Directory> disk = disks.computeIfAbsent(process.id, _ -> new TreeMap<>());
         disk.replaceAll((_, files) -> afterCrash(process.id, files));
+        boolean isOther = hasOtherHelper;
         return new IndexEnvironment() {
+            @Override
+            public String program() {
+                return isOther ? "other" : "usual";
+            }
+
             @Override
             public long nanos() {
                 return process.nanos();
@@ -69,7 +81,7 @@ final class SimIndexFiles {
                                         hasFaults && random.chance(0.05)
                                                 ? 600 * MILLISECOND
                                                 : 5 * MILLISECOND),
-                        task);
+                        () -> ScopedValue.where(OTHER_HELPER, isOther).run(task));
             }
 
             @Override
@@ -79,20 +91,8 @@ final class SimIndexFiles {
 
             @Override
             public Directory open(GroupId group) {
-                return new FilterDirectory(
-                        disk.computeIfAbsent(group, _ -> new ByteBuffersDirectory())) {
-                    @Override
-                    public void sync(Collection<String> names) throws IOException {
-                        if (hasFaults && random.chance(0.01)) {
-                            harmed.add(process.id);
-                            program.count("failed index writes");
-                            throw new IOException("the disk is full");
-                        }
-                    }
-
-                    @Override
-                    public void close() {}
-                };
+                return failing(
+                        process.id, disk.computeIfAbsent(group, _ -> new ByteBuffersDirectory()));
             }
 
             @Override
@@ -119,6 +119,22 @@ final class SimIndexFiles {
             public Pace pace() {
                 return pace;
             }
+        };
+    }
+
+    private Directory failing(NodeId node, Directory files) {
+        return new FilterDirectory(files) {
+            @Override
+            public void sync(Collection<String> names) throws IOException {
+                if (hasFaults && random.chance(0.01)) {
+                    harmed.add(node);
+                    program.count("failed index writes");
+                    throw new IOException("the disk is full");
+                }
+            }
+
+            @Override
+            public void close() {}
         };
     }
 

@@ -7,10 +7,20 @@ import java.util.List;
 /// @param bytes the size of the files of all indexes
 /// @param failures why indexes are stopped, or were repaired within the last hour
 /// @param unfit stored values that do not fit their columns, at most one for each column
+/// @param isOutdated whether an index that has served before is being compared with its entities
 public record TableReport(
-        List<Index> indexes, long bytes, List<String> failures, List<String> unfit) {
+        List<Index> indexes,
+        long bytes,
+        List<String> failures,
+        List<String> unfit,
+        boolean isOutdated) {
     /// No tables.
     public static final TableReport NONE = new TableReport(List.of(), 0, List.of(), List.of());
+
+    /// Without outdated indexes.
+    public TableReport(List<Index> indexes, long bytes, List<String> failures, List<String> unfit) {
+        this(indexes, bytes, failures, unfit, /* isOutdated= */ false);
+    }
 
     /// The index of one column, in all replicas of the node.
     ///

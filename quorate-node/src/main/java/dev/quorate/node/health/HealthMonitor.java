@@ -269,6 +269,11 @@ public final class HealthMonitor {
         if (program != null && !program.whyUnfit().isEmpty()) {
             return program.whyUnfit();
         }
+        // or a rollout would stop the last replica that can search
+        if (program != null && program.tables().isOutdated()) {
+            return "it compares its indexes with its entities, and cannot serve searches until"
+                    + " then";
+        }
         String hung = Probes.whyHung(sample.replicas());
         String own =
                 hung.isEmpty() ? Probes.whyCatchingUp(cluster.view(), sample.replicas()) : hung;

@@ -2,6 +2,7 @@ package dev.quorate.node.call;
 
 import dev.quorate.node.json.Shape;
 import dev.quorate.node.json.ShapeFacts;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -77,7 +78,13 @@ record FactComparison(Shape stored, Shape own) {
         }
         String code = ShapeFacts.in(stored, ShapeFacts.DEFAULT_CODE);
         String ownCode = ShapeFacts.in(own, ShapeFacts.DEFAULT_CODE);
-        if (code != null && ownCode != null && !code.equals(ownCode)) {
+        // a constant is compared by its value below, so the classes that it uses may change
+        boolean hasValues =
+                before != null
+                        && now != null
+                        && !(code + " " + ownCode).contains(ShapeFacts.DERIVED)
+                        && !(code + " " + ownCode).contains(ShapeFacts.VARIES);
+        if (code != null && ownCode != null && !code.equals(ownCode) && !hasValues) {
             report.differ(
                     "has another default now, which stored data without it would get",
                     "keep its default");
@@ -88,7 +95,9 @@ record FactComparison(Shape stored, Shape own) {
         }
         String[] old = before.split(" ", 2);
         String[] next = now.split(" ", 2);
-        if (next.length == 1 || (!old[0].equals(next[0]) && !old[1].equals(next[1]))) {
+        if (next.length == 1
+                || (!(old[0].equals(next[0]) && Objects.equals(code, ownCode))
+                        && !old[1].equals(next[1]))) {
             report.differ(
                     "is %s where stored data lacks it, and would %s now"
                             .formatted(old[1], next.length == 1 ? "be refused" : "be " + next[1]),

@@ -340,7 +340,9 @@ final class ShapeComparison {
         if (situation.isRollback() && stored.since() > situation.activeVersion()) {
             return stored;
         }
-        String name = path.substring(Math.max(path.lastIndexOf('.'), path.indexOf(' ')) + 1);
+        String name =
+                path.substring(Math.max(path.lastIndexOf('.'), path.indexOf(' ')) + 1)
+                        .replaceFirst("(.*\\()?(.*)\\)$", "$2");
         boolean isGivenUp =
                 situation.isRollback()
                         || situation

@@ -1,11 +1,15 @@
 package dev.quorate.node.json;
 
+import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
+import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
+import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.mapping.TypeGraph;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
 import java.lang.classfile.Instruction;
 import java.lang.classfile.Label;
 import java.lang.classfile.MethodModel;
@@ -24,6 +28,8 @@ import java.lang.classfile.instruction.StoreInstruction;
 import java.lang.classfile.instruction.TableSwitchInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.DirectMethodHandleDesc;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,9 +40,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Hashes the bytecode that writes or reads JSON, with all methods that it uses in the same jar or
 /// directory. Line numbers, packages and enclosing classes do not count, so code that was only
@@ -55,8 +65,14 @@ final class CodeHash {
     private final Queue<Used> unread = new ArrayDeque<>();
     private final List<String> bodies = new ArrayList<>();
 
-    /// All methods of a class with one name.
-    private record Used(Class<?> owner, String name) {}
+    private final Set<Class<?>> enums = new HashSet<>();
+    private final Map<Class<?>, List<Class<?>>> subclasses = new HashMap<>();
+    private boolean usesParameters;
+
+    /// The methods of a class with one name, or the initializer of a static field.
+    ///
+    /// @param descriptor empty for all of these methods, and for a field
+    private record Used(Class<?> owner, String name, String descriptor, boolean isField) {}
 
     private CodeHash(Class<?> root) {
         this.root = root;
@@ -73,36 +89,64 @@ final class CodeHash {
         for (Class<?> own = type; own != null && !isLibrary(own); own = own.getSuperclass()) {
             for (MethodModel method : code.methodsOf(own)) {
                 if (isRoot.test(method.methodName().stringValue())) {
-                    code.reach(own, method.methodName().stringValue());
+                    code.reach(
+                            new Used(
+                                    own,
+                                    method.methodName().stringValue(),
+                                    "",
+                                    /* isField= */ false));
                 }
             }
         }
         return code.complete();
     }
 
-    /// The default of a parameter of a Kotlin constructor; empty if it has none. A further
-    /// constructor computes the defaults, each behind a test of one bit of a mask.
+    /// The default of a parameter of a Kotlin constructor or factory; empty if it has none. A
+    /// further method computes the defaults, each behind a test of one bit of a mask.
     ///
     /// @param names of all parameters in the JSON, since a default may use the others
-    static CodeHash ofDefault(Class<?> owner, int parameter, List<String> names) {
+    static CodeHash ofDefault(AnnotatedParameter parameter, List<String> names) {
+        Class<?> owner = parameter.getDeclaringClass();
         CodeHash code = new CodeHash(owner);
-        for (MethodModel method : code.methodsOf(owner)) {
-            if (code.isEmpty()
-                    && method.methodName().equalsString("<init>")
-                    && method.methodType()
-                            .stringValue()
-                            .endsWith("ILkotlin/jvm/internal/DefaultConstructorMarker;)V")) {
-                Map<Integer, String> slots = new HashMap<>();
-                List<ClassDesc> types = method.methodTypeSymbol().parameterList();
-                for (int i = 0, slot = 1; i < Math.min(names.size(), types.size()); i++) {
-                    slots.put(slot, names.get(i));
-                    slot += TypeKind.from(types.get(i)).slotSize();
-                }
-                List<CodeElement> part =
-                        defaultIn(method.code().orElseThrow().elementList(), parameter);
-                if (!part.isEmpty()) {
-                    code.bodies.add(code.textOf(part, slot -> slots.getOrDefault(slot, "")));
-                }
+        boolean isFactory = parameter.getOwner() instanceof AnnotatedMethod;
+        List<MethodModel> candidates =
+                isFactory
+                        ? Stream.of(owner.getDeclaredClasses())
+                                .flatMap(companion -> code.methodsOf(companion).stream())
+                                .filter(one ->
+                                        one.methodName()
+                                                .equalsString(
+                                                        parameter.getOwner().getName()
+                                                                + "$default"))
+                                .toList()
+                        : code.methodsOf(owner).stream()
+                                .filter(one ->
+                                        one.methodName().equalsString("<init>")
+                                                && one.methodType()
+                                                        .stringValue()
+                                                        .endsWith(
+                                                                "ILkotlin/jvm/internal/DefaultConstructorMarker;)V"))
+                                .toList();
+        for (MethodModel method : candidates) {
+            Map<Integer, String> slots = new HashMap<>();
+            // the first slot has the object, or the companion
+            List<ClassDesc> types =
+                    method.methodTypeSymbol().parameterList().stream()
+                            .skip(isFactory ? 1 : 0)
+                            .toList();
+            for (int i = 0, slot = 1; i < Math.min(names.size(), types.size()); i++) {
+                slots.put(slot, names.get(i));
+                slot += TypeKind.from(types.get(i)).slotSize();
+            }
+            List<CodeElement> part =
+                    defaultIn(method.code().orElseThrow().elementList(), parameter.getIndex());
+            if (code.isEmpty() && !part.isEmpty()) {
+                code.usesParameters =
+                        part.stream()
+                                .anyMatch(one ->
+                                        one instanceof LoadInstruction load
+                                                && slots.containsKey(load.slot()));
+                code.bodies.add(code.textOf(part, slot -> slots.getOrDefault(slot, "")));
             }
         }
         return code.complete();
@@ -143,6 +187,11 @@ final class CodeHash {
         return bodies.isEmpty();
     }
 
+    /// Whether a default depends on other parameters, so that one sample does not show it.
+    boolean usesParameters() {
+        return usesParameters;
+    }
+
     /// Whether the code reads a clock, random numbers or the environment.
     boolean varies() {
         return bodies.stream().anyMatch(one -> VARYING.matcher(one).find());
@@ -168,47 +217,143 @@ final class CodeHash {
                 .orElse(List.of());
     }
 
-    private void reach(Class<?> owner, String method) {
-        if (reached.size() < METHODS_MAX && reached.add(new Used(owner, method))) {
-            unread.add(new Used(owner, method));
+    private void reach(Used next) {
+        if (reached.size() < METHODS_MAX && reached.add(next)) {
+            unread.add(next);
         }
     }
 
-    /// A further constant changes the static initializer of an enum, but not the others' meaning.
-    private void reach(ClassDesc owner, String method) {
+    private boolean isFollowed(@Nullable Class<?> type) {
+        return type != null
+                && !isLibrary(type)
+                && Objects.equals(type.getProtectionDomain(), root.getProtectionDomain());
+    }
+
+    /// Null unless its code is followed.
+    private @Nullable Class<?> load(ClassDesc type) {
         try {
-            for (Class<?> own =
-                            owner.isArray()
-                                    ? null
-                                    : Class.forName(
-                                            owner.descriptorString()
-                                                    .replaceAll("^L|;$", "")
-                                                    .replace('/', '.'),
-                                            false,
-                                            root.getClassLoader());
-                    own != null
-                            && !isLibrary(own)
-                            && Objects.equals(own.getProtectionDomain(), root.getProtectionDomain())
-                            && !(own.isEnum() && method.startsWith("<"));
-                    own = method.startsWith("<") ? null : own.getSuperclass()) {
-                reach(own, method);
-            }
+            Class<?> found =
+                    type.isArray()
+                            ? null
+                            : Class.forName(
+                                    type.descriptorString()
+                                            .replaceAll("^L|;$", "")
+                                            .replace('/', '.'),
+                                    /* initialize= */ false,
+                                    root.getClassLoader());
+            return isFollowed(found) ? found : null;
         } catch (ClassNotFoundException | LinkageError _) {
-            // code that cannot run decides nothing
+            return null; // code that cannot run decides nothing
+        }
+    }
+
+    /// A call may run the method of a superclass or a subclass. Later subclasses have no stored
+    /// values yet.
+    private void reachMethod(ClassDesc type, String name, String descriptor) {
+        Class<?> owner = load(type);
+        if (owner == null) {
+            return;
+        }
+        if (owner.isEnum()) {
+            enums.add(owner);
+            if (name.matches("values|valueOf|getEntries")) {
+                return;
+            }
+        }
+        if (name.equals("<init>")) {
+            reach(new Used(owner, name, descriptor, /* isField= */ false));
+            return;
+        }
+        for (Class<?> own = owner; own != null && isFollowed(own); own = own.getSuperclass()) {
+            reach(new Used(own, name, descriptor, /* isField= */ false));
+        }
+        if (Modifier.isAbstract(owner.getModifiers())) {
+            (owner.isSealed()
+                            ? List.of(owner.getPermittedSubclasses())
+                            : subclasses.computeIfAbsent(owner, Subclasses::of))
+                    .stream()
+                            .filter(one -> SinceVersions.ofClass(one) == 1)
+                            .forEach(one ->
+                                    reach(new Used(one, name, descriptor, /* isField= */ false)));
         }
     }
 
     private CodeHash complete() {
         for (Used next = unread.poll(); next != null; next = unread.poll()) {
-            for (MethodModel method : methodsOf(next.owner())) {
-                if (method.methodName().equalsString(next.name())) {
-                    method.code()
-                            .ifPresent(code ->
-                                    bodies.add(textOf(code.elementList(), String::valueOf)));
-                }
+            read(next);
+        }
+        boolean hasPositions =
+                bodies.stream()
+                        .anyMatch(one ->
+                                one.contains("call ordinal;")
+                                        && !one.contains("$EnumSwitchMapping")
+                                        && !one.contains("$SwitchMap"));
+        enums.forEach(type -> bodies.add(constantsOf(type, hasPositions)));
+        return this;
+    }
+
+    private void read(Used used) {
+        for (MethodModel method : methodsOf(used.owner())) {
+            List<CodeElement> code = method.code().map(CodeModel::elementList).orElse(List.of());
+            if (used.isField() && method.methodName().equalsString("<clinit>")) {
+                bodies.add(textOf(initializerIn(code, used.name()), _ -> ""));
+            } else if (!used.isField()
+                    && !code.isEmpty()
+                    && method.methodName().equalsString(used.name())
+                    && (used.descriptor().isEmpty()
+                            || method.methodType().equalsString(used.descriptor()))) {
+                bodies.add(textOf(code, String::valueOf));
             }
         }
-        return this;
+    }
+
+    /// The code between the assignments of the previous static field and of this one.
+    private static List<CodeElement> initializerIn(List<CodeElement> code, String field) {
+        int from = 0;
+        for (int at = 0; at < code.size(); at++) {
+            if (code.get(at) instanceof FieldInstruction store
+                    && store.opcode() == Opcode.PUTSTATIC) {
+                if (store.name().equalsString(field)) {
+                    return code.subList(from, at);
+                }
+                from = at + 1;
+            }
+        }
+        return List.of();
+    }
+
+    /// The names and plain fields of an enum's constants. Those with a later version do not count,
+    /// so that one may be added.
+    @SuppressWarnings("EnumOrdinal") // the code uses it
+    private static String constantsOf(Class<?> type, boolean hasPositions) {
+        SortedSet<String> all = new TreeSet<>();
+        for (Object each : type.getEnumConstants()) {
+            Enum<?> constant = (Enum<?>) each;
+            if (SinceVersions.ofConstant(constant) == 1) {
+                all.add(
+                        constant.name()
+                                + (hasPositions ? constant.ordinal() : "")
+                                + TypeGraph.fieldsOf(type).stream()
+                                        .map(field -> plainValueOf(field, constant))
+                                        .toList());
+            }
+        }
+        return all.toString();
+    }
+
+    private static String plainValueOf(Field field, Object owner) {
+        try {
+            ClassUtil.checkAndFixAccess(field, true);
+            Object value = field.get(owner);
+            return value instanceof Enum<?>
+                            || (value != null
+                                    && ClassProbe.plainSample(value.getClass()) != null
+                                    && !(value instanceof Optional))
+                    ? value.toString()
+                    : "";
+        } catch (IllegalAccessException | IllegalArgumentException _) {
+            return "";
+        }
     }
 
     /// @param variables names the local variables by their slots
@@ -232,13 +377,31 @@ final class CodeHash {
         return switch (instruction) {
             case ConstantInstruction constant -> textOf(constant.constantValue());
             case FieldInstruction field -> {
-                if (field.opcode() == Opcode.GETSTATIC) {
-                    reach(field.owner().asSymbol(), "<clinit>");
+                Class<?> owner = load(field.owner().asSymbol());
+                if (owner != null && owner.isEnum()) {
+                    if (field.opcode() == Opcode.GETFIELD) {
+                        enums.add(owner);
+                    }
+                } else if (owner != null && field.opcode() == Opcode.GETSTATIC) {
+                    // the table of a switch is filled after its assignment
+                    boolean isTable =
+                            field.name()
+                                    .stringValue()
+                                    .matches("\\$(EnumSwitchMapping|SwitchMap).*");
+                    reach(
+                            new Used(
+                                    owner,
+                                    isTable ? "<clinit>" : field.name().stringValue(),
+                                    "",
+                                    !isTable));
                 }
                 yield field.opcode() + field.name().stringValue();
             }
             case InvokeInstruction call -> {
-                reach(call.owner().asSymbol(), call.name().stringValue());
+                reachMethod(
+                        call.owner().asSymbol(),
+                        call.name().stringValue(),
+                        call.type().stringValue());
                 yield "call " + call.name().stringValue();
             }
             case InvokeDynamicInstruction call ->
@@ -259,7 +422,7 @@ final class CodeHash {
     private String textOf(Object constant) {
         return switch (constant) {
             case DirectMethodHandleDesc handle -> {
-                reach(handle.owner(), handle.methodName());
+                reachMethod(handle.owner(), handle.methodName(), "");
                 yield handle.methodName().contains("lambda$") ? "a lambda" : handle.methodName();
             }
             case ClassDesc named -> named.displayName().replaceFirst(".*\\$", "");

@@ -48,11 +48,13 @@ final class KotlinFacts {
                                             one -> one.getConstructorParameter().getIndex()))
                             .map(BeanPropertyDefinition::getName)
                             .toList();
-            CodeHash code =
-                    CodeHash.ofDefault(parameter.getDeclaringClass(), parameter.getIndex(), names);
+            CodeHash code = CodeHash.ofDefault(parameter, names);
             facts.put(
                     ShapeFacts.DEFAULT_CODE,
-                    ShapeFacts.of(code + (code.varies() ? " " + ShapeFacts.VARIES : "")));
+                    ShapeFacts.of(
+                            (code.usesParameters() ? ShapeFacts.DERIVED : "")
+                                    + code
+                                    + (code.varies() ? " " + ShapeFacts.VARIES : "")));
         }
         return facts;
     }

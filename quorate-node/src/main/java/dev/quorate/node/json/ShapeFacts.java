@@ -38,6 +38,9 @@ public final class ShapeFacts {
     /// The hash of the code of a Kotlin default. A sample shows only one of its results.
     public static final String DEFAULT_CODE = PREFIX + "default code";
 
+    /// Begins a [#DEFAULT_CODE] that uses other fields.
+    public static final String DERIVED = "derived ";
+
     /// In [#DEFAULT], for a value such as the present time.
     public static final String VARIES = "a value that varies";
 

@@ -53,6 +53,46 @@ class CodeHashTest {
                 .hasToString(CodeHash.of(Second.Cents.class, "value"::equals).toString());
     }
 
+    interface Rates {
+        enum Currency {
+            HUF(2);
+            final int scale;
+
+            Currency(int scale) {
+                this.scale = scale;
+            }
+        }
+
+        record Money(Currency currency) {
+            int scale() {
+                return currency.scale;
+            }
+        }
+    }
+
+    interface OtherRates {
+        enum Currency {
+            HUF(0);
+            final int scale;
+
+            Currency(int scale) {
+                this.scale = scale;
+            }
+        }
+
+        record Money(Currency currency) {
+            int scale() {
+                return currency.scale;
+            }
+        }
+    }
+
+    @Test
+    void theFieldsOfConstantsCountWhereCodeReadsThem() {
+        assertThat(CodeHash.of(Rates.Money.class, "scale"::equals).toString())
+                .isNotEqualTo(CodeHash.of(OtherRates.Money.class, "scale"::equals).toString());
+    }
+
     @Test
     void aClockIsFoundInASuperclass() {
         assertThat(CodeHash.of(Order.class, "<init>"::equals).varies()).isTrue();

@@ -236,6 +236,7 @@ class ArchitectureTest {
                                         JavaClass.Predicates.resideOutsideOfPackages(
                                                 "dev.quorate.client..",
                                                 "dev.quorate.message",
+                                                "dev.quorate.mapping..",
                                                 "dev.quorate.changes",
                                                 "dev.quorate.lock")))
                 .check(ALL);

@@ -32,8 +32,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -114,6 +116,8 @@ public final class IndexedItems {
     private final SimIndexFiles files;
     private final IndexAudit audit;
     private final Prng random;
+    private final Set<NodeId> withOtherCode = new TreeSet<>();
+    private boolean startsOtherCode;
     private long lastPrice = 100;
 
     private IndexedItems(SimEntities program) {
@@ -144,6 +148,9 @@ public final class IndexedItems {
         program.starting =
                 (process, hosted) -> {
                     audit.started(process.id, hosted.tables());
+                    if (startsOtherCode) {
+                        withOtherCode.add(process.id);
+                    }
                     if (hosted.tables() instanceof HostedTables tables) {
                         tables.runIn(files.of(process));
                     }
@@ -199,15 +206,20 @@ public final class IndexedItems {
                                         .indexed("colour", "price", "notes"));
         program.atStart = usual -> changesClass ? other : usual;
         files.hasOtherHelper = !changesClass;
-        files.harmed.add(node); // so that it may report repairs
+        startsOtherCode = true; // also on other nodes, if they crash meanwhile
         program.restart(node, () -> {});
         program.cluster.simulation().run(Duration.ofSeconds(6));
         program.atStart = UnaryOperator.identity();
         files.hasOtherHelper = false;
-        program.restart(node, () -> {});
-        if (changesClass) {
-            audit.compareNow(node);
-        } else {
+        startsOtherCode = false;
+        files.harmed.addAll(withOtherCode); // so that they may report repairs
+        for (NodeId changedNode : withOtherCode) {
+            program.restart(changedNode, () -> {});
+            if (changesClass) {
+                audit.compareNow(changedNode);
+            }
+        }
+        if (!changesClass) {
             program.cluster.simulation().run(Duration.ofSeconds(6));
         }
         program.count(changesClass ? "changed classes" : "changed helpers");

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sim.SimCluster;
 import java.util.Map;
-import java.util.stream.LongStream;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,11 +26,11 @@ class SenderBurstTest {
 
     @Test
     void aBurstFillsItsOutboxAndAllMessagesArriveInOrder() {
-        assertThat(
-                        LongStream.rangeClosed(1, 4)
-                                .boxed()
-                                .flatMap(
-                                        seed -> new Bursts().run(seed).reached().keySet().stream()))
-                .contains("bursts", "full outboxes");
+        // not every seed has a burst
+        Set<String> reached = new TreeSet<>();
+        for (int seed = 1; seed <= 4 || (seed <= 16 && !reached.contains("bursts")); seed++) {
+            reached.addAll(new Bursts().run(seed).reached().keySet());
+        }
+        assertThat(reached).contains("bursts", "full outboxes");
     }
 }

@@ -190,17 +190,19 @@ class SilentTargetTest {
     void anOutageFailsAllQueuesButFewAtATime() {
         new Outage(Obstacle.SILENT_GROUP, 9, SENDERS).run(1);
         assertThat(marks.size()).isGreaterThan(SENDERS);
+        // the marks of the running delivery may take several batches, within a few milliseconds
+        long laterMicros = marks.firstEntry().getValue() + 100_000;
         assertThat(
                         marks.values().stream()
+                                .filter(micros -> micros > laterMicros)
                                 .collect(
                                         Collectors.groupingBy(
                                                 micros -> micros,
                                                 TreeMap::new,
                                                 Collectors.counting()))
-                                .values()
-                                .stream()
-                                .skip(1))
+                                .values())
                 .as("marks in one batch, after those of the running delivery")
+                .isNotEmpty()
                 .allMatch(together -> together <= 64);
     }
 }

@@ -42,7 +42,7 @@ class CorePurityTest {
             effect: api
             metadata: api
             shard: api
-            transaction: api
+            transaction: api effect
             query: api service
             read: api transaction
             check: api metadata raft

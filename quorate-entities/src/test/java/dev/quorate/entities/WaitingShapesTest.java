@@ -133,7 +133,7 @@ class WaitingShapesTest {
         await().atMost(LIMIT)
                 .until(() ->
                         node.entityClient()
-                                .deleteSome(type)
+                                .deletePartOf(type)
                                 .equals(new EntityClient.Deleted(0, 0)));
     }
 }

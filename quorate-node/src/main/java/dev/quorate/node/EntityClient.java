@@ -45,7 +45,7 @@ public final class EntityClient {
     /// Every request ends at its own deadline; this covers a node that has failed.
     private static final Duration GRACE = Duration.ofSeconds(30);
 
-    /// Limits of [#deleteSome]: rows in all and at a time, and its rounds for other rows than
+    /// Limits of [#deletePartOf]: rows in all and at a time, and its rounds for other rows than
     /// entities.
     private static final int DELETED_MAX = 5_000;
 
@@ -138,7 +138,7 @@ public final class EntityClient {
                         });
     }
 
-    /// What [#deleteSome] has removed.
+    /// What [#deletePartOf] has removed.
     ///
     /// @param others idempotency keys, tasks and messages
     public record Deleted(int entities, int others) {}
@@ -148,7 +148,7 @@ public final class EntityClient {
     /// shape.
     ///
     /// @throws IllegalArgumentException if a node hosts the type
-    public Deleted deleteSome(String type) {
+    public Deleted deletePartOf(String type) {
         if (host().types().containsKey(type)
                 || new HostedServices(zero.view()).isHostedAnywhere(type)) {
             throw new IllegalArgumentException(
@@ -170,6 +170,13 @@ public final class EntityClient {
                                     Shards.DEFAULT_DEADLINE));
         }
         return new Deleted(entities, others);
+    }
+
+    /// Like [#deletePartOf].
+    ///
+    /// @return how many entities there were
+    public int deleteSome(String type) {
+        return deletePartOf(type).entities();
     }
 
     private int deleteOthers(String type) {

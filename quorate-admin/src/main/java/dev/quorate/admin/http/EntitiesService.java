@@ -116,7 +116,9 @@ public final class EntitiesService implements HttpService {
     private DeletedDocument deleteSome(AdminRequests.EntityTypeSelection which) throws IOException {
         String type = typeOf(which);
         var removed =
-                attempt("Not all entities are deleted", () -> node.entityClient().deleteSome(type));
+                attempt(
+                        "Not all entities are deleted",
+                        () -> node.entityClient().deletePartOf(type));
         return new DeletedDocument(removed.entities(), removed.others());
     }
 

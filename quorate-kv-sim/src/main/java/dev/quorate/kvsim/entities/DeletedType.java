@@ -113,7 +113,7 @@ public final class DeletedType {
     /// Null while the view of the node still shows a former program.
     private static EntityClient.@Nullable Deleted deleteSome(SimEntities.Running node) {
         try {
-            return node.entities().deleteSome("order");
+            return node.entities().deletePartOf("order");
         } catch (IllegalArgumentException _) {
             node.process().sleep(100_000_000);
             return null;

@@ -9,6 +9,7 @@ import dev.quorate.api.NotYet;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.client.ConnectionState;
 import dev.quorate.client.QuorateClient;
+import dev.quorate.client.RemoteLock;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.kv.KvServer;
@@ -25,6 +26,7 @@ import dev.quorate.message.Refusal;
 import dev.quorate.message.UnknownOutcomeException;
 import dev.quorate.message.Write;
 import dev.quorate.metadata.QueuedClaim;
+import dev.quorate.metadata.RegistryKey;
 import dev.quorate.node.Json;
 import dev.quorate.node.Procedures;
 import dev.quorate.node.Quorate;
@@ -574,5 +576,45 @@ class CallContractTest {
 
         assertThat(purse.ask(new Fill(1))).isOne();
         assertThat(reads).map(CompletableFuture::join).containsOnly(1L);
+    }
+
+    @Test
+    void aLockThatOnlySkippedStagesWouldGetIsReleased() throws InterruptedException {
+        QuorateClient client = entities.client;
+        CompletableFuture<RemoteLock> waiting;
+        try (var _ = client.lock("chained")) {
+            waiting = client.lockAsync("chained");
+            waiting.thenAccept(RemoteLock::close).cancel(false);
+        }
+
+        await().atMost(LIMIT).until(waiting::isDone);
+        client.tryLock("chained", LIMIT).orElseThrow().close();
+    }
+
+    @Test
+    void anElectionWithAnImpossibleNameIsRefusedAtOnce() {
+        assertThat(Locks.NAME_LENGTH_MAX).isEqualTo(RegistryKey.TEXT_LENGTH_MAX);
+        for (String name : List.of("x".repeat(Locks.NAME_LENGTH_MAX + 1), "half \ud83d")) {
+            assertThatThrownBy(() -> entities.client.whileLeader(name, Duration.ZERO, _ -> {}))
+                    .isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    @Test
+    void aCallbackThatBlocksDelaysNoOtherAndASecondCloseWaitsForIt() throws InterruptedException {
+        QuorateClient own = connect(entities.listener);
+        RemoteLock lock = own.lock("two callbacks");
+        CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+        var _ = lock.lost().thenRun(mayReturn::join);
+        CompletableFuture<Void> second = lock.lost().thenRun(() -> {});
+
+        Thread first = Thread.ofPlatform().start(own::close);
+        assertThat(second).succeedsWithin(LIMIT);
+        Thread again = Thread.ofPlatform().start(own::close);
+        await().atMost(LIMIT).until(() -> again.getState() == Thread.State.WAITING);
+        mayReturn.complete(null);
+        lock.close();
+
+        assertThat(first.join(LIMIT) && again.join(LIMIT)).isTrue();
     }
 }

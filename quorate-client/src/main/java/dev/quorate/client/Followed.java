@@ -5,7 +5,6 @@ import dev.quorate.client.core.VersionPoll;
 import dev.quorate.client.resp.RespValue;
 import dev.quorate.lock.EventFutures;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,7 +20,10 @@ public final class Followed<T> implements AutoCloseable {
 
     private final String label;
     private final Consumer<? super T> listener;
-    private final CompletableFuture<T> first = new CompletableFuture<>();
+
+    /// Completes with the first value, or when that is late.
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final EventFutures<Void> endedFutures = EventFutures.following(ended);
     private volatile @Nullable T latest;
@@ -32,7 +34,7 @@ public final class Followed<T> implements AutoCloseable {
         this.listener = listener;
     }
 
-    /// Follows the reply of a command, and waits for the first one.
+    /// Follows the reply of a command, and waits for the first one within the deadline.
     static <T> Followed<T> start(
             ClientCalls calls,
             String label,
@@ -54,6 +56,11 @@ public final class Followed<T> implements AutoCloseable {
                     }
 
                     @Override
+                    public void delayed(CallEnd.NotApplied cause) {
+                        calls.driver().callbacks().execute(() -> followed.delay(cause));
+                    }
+
+                    @Override
                     public void ended(CallEnd.NotApplied cause) {
                         calls.driver().callbacks().execute(() -> followed.fail(cause));
                     }
@@ -64,14 +71,14 @@ public final class Followed<T> implements AutoCloseable {
         var unused =
                 followed.ended.whenComplete(
                         (none, failure) -> calls.driver().run(core -> poll.join().close()));
-        ClientCalls.await(followed.first, followed::close);
+        ClientCalls.await(followed.started, followed::close);
         return followed;
     }
 
     /// Takes the value with which it starts, before the listener does.
     void begin(T value) {
         latest = value;
-        first.complete(value);
+        started.complete(null);
     }
 
     void deliver(T value) {
@@ -90,9 +97,16 @@ public final class Followed<T> implements AutoCloseable {
         }
     }
 
+    private void delay(CallEnd.NotApplied cause) {
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "No value of " + label + " yet, still trying: " + cause.sentence());
+        started.complete(null);
+    }
+
     private void fail(CallEnd.NotApplied cause) {
         CallRejectedException failure = new CallRejectedException(cause.code(), cause.sentence());
-        if (first.completeExceptionally(failure) || cause.code().equals("CLOSED")) {
+        if (started.completeExceptionally(failure) || cause.code().equals("CLOSED")) {
             close();
         } else if (ended.completeExceptionally(failure)) {
             LOG.log(
@@ -106,12 +120,18 @@ public final class Followed<T> implements AutoCloseable {
     }
 
     /// The last value that has arrived, without a call. During an outage it may be outdated.
+    ///
+    /// @throws CallRejectedException if this was created during an outage, and no value has arrived
     public T now() {
-        return Objects.requireNonNull(latest);
+        T value = latest;
+        if (value == null) {
+            throw new CallRejectedException("TRYAGAIN", "no node has sent " + label + " yet");
+        }
+        return value;
     }
 
     /// Completes when this or its client was closed. It fails with a [CallRejectedException] if the
-    /// user has lost the right to the value.
+    /// user has lacked the right to the value for a minute.
     public CompletableFuture<Void> ended() {
         return endedFutures.next();
     }

@@ -27,12 +27,19 @@ public final class KeptAnnouncement implements AutoCloseable {
 
                     @Override
                     public void failed(CallEnd.NotApplied cause) {
-                        made.completeExceptionally(
-                                new CallRejectedException(cause.code(), cause.sentence()));
+                        if (!made.completeExceptionally(
+                                new CallRejectedException(cause.code(), cause.sentence()))) {
+                            events.warn(
+                                    "The announcement of "
+                                            + spec.name()
+                                            + " has failed for good: "
+                                            + cause.sentence());
+                        }
                     }
 
                     @Override
                     public void retried(CallEnd.NotApplied cause) {
+                        made.complete(false);
                         events.warn(
                                 "The announcement of "
                                         + spec.name()

@@ -50,6 +50,7 @@ public final class QuorateClient implements Locks, AutoCloseable {
     private final ClientEvents events;
     private final Holders holders = new Holders();
     private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /// A holder of a lock, a candidate or an announced instance.
     ///
@@ -73,7 +74,7 @@ public final class QuorateClient implements Locks, AutoCloseable {
     public static final class Builder {
         private final List<String> addresses;
         private List<String> login = List.of();
-        private @Nullable SSLContext tls;
+        private @Nullable Supplier<SSLContext> tls;
         private @Nullable MessageCodec codec;
         private Duration deadline = Duration.ofSeconds(10);
         private Duration session = Duration.ofSeconds(15);
@@ -88,7 +89,14 @@ public final class QuorateClient implements Locks, AutoCloseable {
 
         /// Uses TLS. A node's certificate must name the host of its address.
         public Builder tls(SSLContext context) {
-            tls = context;
+            tls = context == null ? null : () -> context;
+            return this;
+        }
+
+        /// Like [#tls], for certificates that are renewed: each new connection asks for its
+        /// context.
+        public Builder renewedTls(Supplier<SSLContext> contexts) {
+            tls = contexts;
             return this;
         }
 
@@ -119,8 +127,6 @@ public final class QuorateClient implements Locks, AutoCloseable {
         }
 
         /// Another codec than that of Jackson 2 or 3.
-        ///
-        /// The default one cannot write records as the keys of a map.
         public Builder codec(MessageCodec messages) {
             codec = messages;
             return this;
@@ -261,8 +267,8 @@ public final class QuorateClient implements Locks, AutoCloseable {
     }
 
     /// Like [#lock], without blocking. Cancel this future, or give it a timeout, to leave the
-    /// queue. The timeout of a later stage does not reach it: that stage is then skipped, and the
-    /// lock stays.
+    /// queue. If all stages that depend on it have ended when the lock arrives, as after their
+    /// timeout, the lock is released and this future is cancelled.
     public CompletableFuture<RemoteLock> lockAsync(String name) {
         return RemoteLock.claimAsync(
                 calls, holders, lockSpec(name, FOREVER), Optional::orElseThrow);
@@ -305,7 +311,8 @@ public final class QuorateClient implements Locks, AutoCloseable {
         return enlist(SessionClaim.Kind.SERVICE, service, instance);
     }
 
-    /// Like [#announce], but the instance is announced again after each loss of the session.
+    /// Like [#announce], but the instance is announced again after each loss of the session. During
+    /// an outage it returns after 25 seconds, and goes on trying.
     public KeptAnnouncement keepAnnounced(String service, String instance) {
         return KeptAnnouncement.start(
                 calls, events, memberSpec(SessionClaim.Kind.SERVICE, service, instance));
@@ -340,7 +347,7 @@ public final class QuorateClient implements Locks, AutoCloseable {
         return members(SessionClaim.Kind.SERVICE, service);
     }
 
-    /// Follows the leader of an election. Waits for the first value.
+    /// Follows the leader of an election. Waits for the first value within the deadline.
     public Followed<Optional<Member>> followLeader(
             String election, Consumer<Optional<Member>> listener) {
         return Followed.start(
@@ -351,7 +358,8 @@ public final class QuorateClient implements Locks, AutoCloseable {
                 listener);
     }
 
-    /// Follows the announced instances of a service, the oldest first. Waits for the first value.
+    /// Follows the announced instances of a service, the oldest first. Waits for the first value
+    /// within the deadline.
     public Followed<List<Member>> followInstances(String service, Consumer<List<Member>> listener) {
         return Followed.start(
                 calls,
@@ -398,11 +406,21 @@ public final class QuorateClient implements Locks, AutoCloseable {
     /// have closed them; the tasks of [#whileLeader] are interrupted. Calls still work meanwhile.
     /// Then it ends all calls and watches, releases the locks, and closes the connections, within
     /// two seconds. If a holder has not stopped, the locks expire with the session instead.
+    ///
+    /// A second call waits for the first, unless that waits for the caller: a holder or a callback.
     @Override
     public void close() {
-        if (isClosed.compareAndSet(false, true)) {
+        if (!isClosed.compareAndSet(false, true)) {
+            if (!holders.isOwner(Thread.currentThread()) && !ClientDriver.isInCallback()) {
+                closed.join();
+            }
+            return;
+        }
+        try {
             calls.driver().close(holders.stop(Holders.GRACE)).join();
             events.close();
+        } finally {
+            closed.complete(null);
         }
     }
 }

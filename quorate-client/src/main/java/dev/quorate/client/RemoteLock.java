@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
     private final CompletableFuture<Optional<RemoteLock>> given = new CompletableFuture<>();
     private final CountDownLatch decided = new CountDownLatch(1);
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
-    private final EventFutures<Void> lostFutures = EventFutures.following(lost);
+    private final EventFutures<Void> lostFutures = new EventFutures<>(lost);
     private final Holders holders;
     private final Holders.Claim held = new Held();
     private final @Nullable Thread owner;
@@ -76,14 +77,29 @@ public final class RemoteLock implements FencedLock, Candidacy {
             SessionClaim.Spec spec,
             Function<Optional<RemoteLock>, T> mapper) {
         RemoteLock lock = start(calls, holders, spec, /* owner= */ null);
-        CompletableFuture<T> result = lock.given.thenApplyAsync(mapper, calls.driver().callbacks());
+        ClaimFuture<T> result = new ClaimFuture<>();
+        var unusedDelivery =
+                lock.given
+                        .thenApply(mapper)
+                        .whenCompleteAsync(
+                                (value, failure) -> {
+                                    if (failure != null) {
+                                        result.completeExceptionally(failure);
+                                    } else if (result.isAbandoned()) {
+                                        result.cancel(false);
+                                    } else {
+                                        result.complete(value);
+                                    }
+                                },
+                                calls.driver().callbacks());
         var unused =
-                result.whenComplete((value, failure) -> {
-                    // `completeOnTimeout` gives the future a value of the caller
-                    if (!lock.equals(value) && !Optional.of(lock).equals(value)) {
-                        var unusedRelease = lock.closeAsync();
-                    }
-                });
+                ClaimFuture.unseen(() ->
+                        result.whenComplete((value, failure) -> {
+                            // `completeOnTimeout` gives the future a value of the caller
+                            if (!lock.equals(value) && !Optional.of(lock).equals(value)) {
+                                var unusedRelease = lock.closeAsync();
+                            }
+                        }));
         return result;
     }
 
@@ -128,6 +144,27 @@ public final class RemoteLock implements FencedLock, Candidacy {
         return release().thenRunAsync(() -> {}, calls.driver().callbacks());
     }
 
+    /// Gives each future with callbacks a thread of its own, so one that blocks delays no other.
+    ///
+    /// @return completes when all callbacks have returned
+    private CompletableFuture<Void> notifyLoss() {
+        Executor threads = calls.driver().callbacks();
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            lost.complete(null);
+                            return lostFutures.all().stream()
+                                    .map(one ->
+                                            CompletableFuture.runAsync(
+                                                    () -> lostFutures.deliver(one),
+                                                    one.getNumberOfDependents() == 0
+                                                            ? Runnable::run
+                                                            : threads))
+                                    .toArray(CompletableFuture<?>[]::new);
+                        },
+                        threads)
+                .thenCompose(CompletableFuture::allOf);
+    }
+
     private void noteUse() {
         if (!Thread.currentThread().equals(owner)) {
             isShared = true;
@@ -135,7 +172,9 @@ public final class RemoteLock implements FencedLock, Candidacy {
     }
 
     private CompletableFuture<Void> release() {
-        lost.complete(null);
+        if (lost.complete(null)) {
+            lostFutures.all().forEach(lostFutures::deliver);
+        }
         CompletableFuture<Void> released = new CompletableFuture<>();
         calls.driver().run(core -> claim.join().release(() -> released.complete(null)));
         decided.countDown();
@@ -173,8 +212,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
         public CompletableFuture<?> reportLoss() {
             isStopped = true;
             decided.countDown();
-            return CompletableFuture.runAsync(
-                    () -> lost.complete(null), calls.driver().callbacks());
+            return notifyLoss();
         }
 
         @Override
@@ -204,7 +242,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
         @Override
         public void lost() {
             decided.countDown();
-            calls.driver().callbacks().execute(() -> lost.complete(null));
+            var unused = notifyLoss();
         }
 
         @Override

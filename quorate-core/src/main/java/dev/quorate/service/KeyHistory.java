@@ -338,6 +338,27 @@ public final class KeyHistory {
 
     // ---- saved states ---------------------------------------------------------------------------
 
+    /// Whether a watch has asked this replica.
+    public boolean isWatched() {
+        return !watched.isEmpty();
+    }
+
+    /// Appends everything that a watch needs to continue after a restart.
+    public void write(BytesWriter out) {
+        writeRest(out.i32(share).i64(recent.begins()));
+        ChangeReport.write(recent.kept(0), out);
+    }
+
+    /// Reads what [#write] has appended.
+    public static KeyHistory read(BytesReader in, int bytesMax) {
+        int groups = in.i32();
+        long begins = in.i64();
+        KeyHistory history = readRest(in, begins, bytesMax, groups);
+        history.share(groups);
+        ChangeReport.read(in).forEach(history.recent::add);
+        return history;
+    }
+
     /// Appends everything except [#recent].
     void writeRest(BytesWriter out) {
         dropped.write(out);
@@ -351,9 +372,15 @@ public final class KeyHistory {
 
     /// Reads what [#writeRest] has appended; the caller adds the recent changes after `begins`.
     static KeyHistory readRest(BytesReader in, long begins, int bytesMax) {
+        return readRest(in, begins, bytesMax, 1);
+    }
+
+    private static KeyHistory readRest(BytesReader in, long begins, int bytesMax, int groups) {
         KeyHistory history =
                 new KeyHistory(
-                        begins, bytesMax, DroppedChanges.read(in, bytesMax / BYTES_PER_DROPPED));
+                        begins,
+                        bytesMax,
+                        DroppedChanges.read(in, bytesMax / BYTES_PER_DROPPED * groups));
         history.ofAnyKey = Change.readOptional(in);
         for (int left = in.count(4 + 8); left > 0; left--) {
             history.arrivals.put(new VShardId(in.i32()), ShardArrival.read(in.i64(), in));

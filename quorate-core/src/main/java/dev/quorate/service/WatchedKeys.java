@@ -48,6 +48,10 @@ final class WatchedKeys {
         return index;
     }
 
+    boolean isEmpty() {
+        return completeAfter.isEmpty();
+    }
+
     private static int bytesOf(Bytes key) {
         return NAME_OVERHEAD_BYTES + key.length();
     }

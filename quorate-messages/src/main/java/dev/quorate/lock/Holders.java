@@ -27,6 +27,7 @@ public final class Holders {
 
     private int sweepSize = SWEEP_MIN;
     private boolean isStopping;
+    private @Nullable Thread stopper;
 
     /// A lock or a candidacy. No method may use [Holders].
     public interface Claim {
@@ -73,6 +74,11 @@ public final class Holders {
         notifyAll();
     }
 
+    /// Whether a thread has got a claim that is still open, or is the one that stops.
+    public synchronized boolean isOwner(Thread thread) {
+        return thread.equals(stopper) || open.containsValue(Optional.of(thread));
+    }
+
     /// Whether [#stop] was called.
     public synchronized boolean isStopping() {
         return isStopping;
@@ -117,6 +123,7 @@ public final class Holders {
 
     private synchronized Map<Claim, Optional<Thread>> begin() {
         isStopping = true;
+        stopper = Thread.currentThread();
         return new HashMap<>(open);
     }
 

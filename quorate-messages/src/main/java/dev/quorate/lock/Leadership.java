@@ -1,6 +1,7 @@
 package dev.quorate.lock;
 
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -53,6 +54,14 @@ public final class Leadership implements AutoCloseable {
         if (election.isEmpty() || pause.isNegative()) {
             throw new IllegalArgumentException(
                     "an election needs a name, and a pause that is not negative");
+        }
+        // the loop would retry such a name for ever
+        if (election.length() > Locks.NAME_LENGTH_MAX
+                || !StandardCharsets.UTF_8.newEncoder().canEncode(election)) {
+            throw new IllegalArgumentException(
+                    "the name of an election is valid Unicode of at most "
+                            + Locks.NAME_LENGTH_MAX
+                            + " characters");
         }
         Leadership leadership = new Leadership(locks, election, pause, task);
         leadership.thread.start();

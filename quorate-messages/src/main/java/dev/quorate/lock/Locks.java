@@ -8,6 +8,9 @@ import java.util.Optional;
 /// [dev.quorate.message.UnknownOutcomeException] if the cluster refuses or does not reply.
 /// Thread-safe.
 public interface Locks {
+    /// The most characters in the name of a lock or an election.
+    int NAME_LENGTH_MAX = 256;
+
     /// Waits for a lock, however long that takes. Callers get it in the order of their requests. It
     /// is not reentrant.
     FencedLock lock(String name) throws InterruptedException;

@@ -10,13 +10,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import javax.net.ssl.SSLContext;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
@@ -62,12 +66,28 @@ public class QuorateClientAutoConfiguration {
         }
         Optional.ofNullable(properties.sslBundle())
                 .filter(name -> !name.isEmpty())
-                .ifPresent(name ->
-                        builder.tls(bundles.getObject().getBundle(name).createSslContext()));
+                .ifPresent(name -> builder.renewedTls(currentContext(bundles.getObject(), name)));
         Optional.ofNullable(properties.deadline()).ifPresent(builder::deadline);
         Optional.ofNullable(properties.session()).ifPresent(builder::session);
         codec.ifAvailable(builder::codec);
         return builder.build();
+    }
+
+    /// Spring replaces a bundle when it has reloaded its files.
+    static Supplier<SSLContext> currentContext(SslBundles bundles, String name) {
+        record Loaded(SslBundle bundle, SSLContext context) {
+            Loaded(SslBundle bundle) {
+                this(bundle, bundle.createSslContext());
+            }
+        }
+        AtomicReference<Loaded> last = new AtomicReference<>(new Loaded(bundles.getBundle(name)));
+        return () -> {
+            SslBundle bundle = bundles.getBundle(name);
+            return Objects.requireNonNull(
+                            last.updateAndGet(
+                                    old -> old.bundle().equals(bundle) ? old : new Loaded(bundle)))
+                    .context();
+        };
     }
 
     /// Names the classes, because only those of one Spring Boot can be loaded.

@@ -3,9 +3,12 @@ package dev.quorate.spring;
 import dev.quorate.lock.Holders;
 import dev.quorate.lock.Locks;
 import dev.quorate.lock.TimedLock;
+import dev.quorate.message.NotAppliedException;
+import dev.quorate.message.UnknownOutcomeException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -14,6 +17,8 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 /// ShedLock on timed locks. Their times count on the cluster's clock, so those of the applications
 /// need not agree. Thread-safe.
 public final class QuorateLockProvider implements ExtensibleLockProvider, AutoCloseable {
+    private static final long RETRY_NANOS = 200_000_000;
+
     private final Locks locks;
     private final Holders jobs = new Holders();
 
@@ -50,6 +55,7 @@ public final class QuorateLockProvider implements ExtensibleLockProvider, AutoCl
         final Thread thread;
         private final String name;
         private volatile long untilNanos;
+        private volatile boolean isDone;
 
         Job(LockConfiguration configuration, Thread thread) {
             this.thread = thread;
@@ -103,6 +109,7 @@ public final class QuorateLockProvider implements ExtensibleLockProvider, AutoCl
 
         @Override
         protected void doUnlock() {
+            job.isDone = true;
             Duration rest =
                     lockConfiguration
                             .getLockAtLeastFor()
@@ -116,12 +123,31 @@ public final class QuorateLockProvider implements ExtensibleLockProvider, AutoCl
 
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration next) {
-            if (!lock.keepFor(next.getLockAtMostFor())) {
+            if (!keepThroughOutage(next.getLockAtMostFor())) {
                 jobs.remove(job);
                 return Optional.empty();
             }
             job.extend(next);
             return Optional.of(new Held(next, lock, job));
+        }
+
+        /// Retries for as long as the lock lasts: after one exception, ShedLock's
+        /// `KeepAliveLockProvider` never extends it again.
+        private boolean keepThroughOutage(Duration time) {
+            while (true) {
+                try {
+                    return lock.keepFor(time);
+                } catch (NotAppliedException | UnknownOutcomeException failure) {
+                    LockSupport.parkNanos(RETRY_NANOS);
+                    if (job.isLost()
+                            || job.isDone
+                            || jobs.isStopping()
+                            || !locks.isOpen()
+                            || Thread.currentThread().isInterrupted()) {
+                        throw failure;
+                    }
+                }
+            }
         }
     }
 }

@@ -32,10 +32,12 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -47,7 +49,7 @@ import org.springframework.util.ClassUtils;
 
 /// Runs a node if `quorate.node.directory` is set. It hosts the beans that are entities or
 /// services, and is closed after the beans that use it.
-@AutoConfiguration
+@AutoConfiguration(after = ApplicationAvailabilityAutoConfiguration.class)
 @ConditionalOnClass(Quorate.class)
 @ConditionalOnProperty("quorate.node.directory")
 @EnableConfigurationProperties(QuorateNodeProperties.class)
@@ -78,14 +80,33 @@ public class QuorateNodeAutoConfiguration {
         }
         procedures.orderedStream().forEach(builder::procedures);
         PendingNode pending = builder.begin();
+        // Spring's own hook waits for the end of the start, and so for the other founders
+        Thread hook = new Thread(pending::close, "quorate-cancel-start");
         try {
+            Runtime.getRuntime().addShutdownHook(hook);
             return pending.await(properties.startTimeout());
         } catch (RuntimeException failure) {
             pending.close();
             // the node may have become ready just now
             var unused = pending.ready().thenAccept(Quorate::close);
             throw failure;
+        } finally {
+            remove(hook);
         }
+    }
+
+    private static void remove(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException stopping) {
+            // the JVM ends already, and the hook runs
+        }
+    }
+
+    @Bean
+    @Lazy(false)
+    NodeAvailability quorateAvailability(Quorate node, ApplicationEventPublisher events) {
+        return new NodeAvailability(node.ended(), events);
     }
 
     private static StateMachineFactory machinesOf(

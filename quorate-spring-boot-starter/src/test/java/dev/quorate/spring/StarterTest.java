@@ -10,7 +10,10 @@ import dev.quorate.entity.Entity;
 import dev.quorate.entity.Task;
 import dev.quorate.entity.TaskHandler;
 import dev.quorate.indexes.EntityTable;
+import dev.quorate.lock.Locks;
+import dev.quorate.lock.TimedLock;
 import dev.quorate.message.Read;
+import dev.quorate.message.UnknownOutcomeException;
 import dev.quorate.message.Write;
 import dev.quorate.node.EntityRef;
 import dev.quorate.node.Lifecycle;
@@ -25,9 +28,11 @@ import dev.quorate.transport.ClusterSecret;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,10 +48,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -61,8 +69,15 @@ import org.springframework.boot.Banner;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.annotation.ImportCandidates;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslStoreBundle;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -578,5 +593,120 @@ class StarterTest {
         counter.ask(new AddLater(true));
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(counter.ask(new Add(0))).isEqualTo(3));
+    }
+
+    @Test
+    void aFailedNodeFailsBothProbesAlsoIfTheStartEndsLater() {
+        try (ConfigurableApplicationContext application = start(Application.class)) {
+            ApplicationAvailability probes = application.getBean(ApplicationAvailability.class);
+            CompletableFuture<Lifecycle> ended = new CompletableFuture<>();
+            application.addApplicationListener(new NodeAvailability(ended, application));
+            assertThat(probes.getLivenessState()).isEqualTo(LivenessState.CORRECT);
+
+            ended.complete(new Lifecycle.Failed("the journal has failed"));
+            AvailabilityChangeEvent.publish(application, ReadinessState.ACCEPTING_TRAFFIC);
+
+            assertThat(probes.getLivenessState()).isEqualTo(LivenessState.BROKEN);
+            assertThat(probes.getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+        }
+        assertThat(NODES.getFirst().getBeansOfType(NodeAvailability.class)).hasSize(1);
+    }
+
+    @Test
+    void aReloadedBundleGivesANewContext() {
+        DefaultSslBundleRegistry bundles =
+                new DefaultSslBundleRegistry("q", SslBundle.of(SslStoreBundle.NONE));
+        Supplier<SSLContext> contexts = QuorateClientAutoConfiguration.currentContext(bundles, "q");
+        SSLContext first = contexts.get();
+        assertThat(contexts.get()).isSameAs(first);
+
+        bundles.updateBundle("q", SslBundle.of(SslStoreBundle.NONE));
+
+        assertThat(contexts.get()).isNotSameAs(first);
+    }
+
+    @Test
+    void anExtensionIsRetriedWhileItsLockLasts() {
+        AtomicInteger calls = new AtomicInteger();
+        TimedLock failsTwice =
+                new TimedLock() {
+                    @Override
+                    public long token() {
+                        return 1;
+                    }
+
+                    @Override
+                    public boolean keepFor(Duration time) {
+                        if (calls.incrementAndGet() <= 2) {
+                            throw new UnknownOutcomeException("no node replies");
+                        }
+                        return true;
+                    }
+                };
+        Locks locks =
+                (Locks)
+                        Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {Locks.class},
+                                (_, method, _) ->
+                                        method.getName().equals("isOpen")
+                                                ? (Object) true
+                                                : Optional.of(failsTwice));
+        try (var provider = new QuorateLockProvider(locks)) {
+            SimpleLock held =
+                    provider.lock(new LockConfiguration(Instant.now(), "job", LIMIT, Duration.ZERO))
+                            .orElseThrow();
+
+            held.extend(LIMIT, Duration.ZERO).orElseThrow().unlock();
+        }
+        assertThat(calls).hasValue(4);
+    }
+
+    /// An application in a process of its own.
+    public static final class OwnProcess {
+        private OwnProcess() {}
+
+        public static void main(String[] properties) {
+            new SpringApplicationBuilder(WithEntity.class)
+                    .properties("spring.autoconfigure.exclude=" + excluded())
+                    .properties(properties)
+                    .run();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void sigtermEndsAStartThatWaitsForTheOtherFounders() throws Exception {
+        Path home = directory.resolve("waiting");
+        List<String> founders =
+                Stream.generate(StarterTest::freeAddress).distinct().limit(3).toList();
+        Process process =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                OwnProcess.class.getName(),
+                                "quorate.node.directory=" + home,
+                                "quorate.node.cluster=alone",
+                                "quorate.node.secret=" + directory.resolve("secret"),
+                                "quorate.node.founders=" + String.join(",", founders),
+                                "quorate.node.settings.links.listen=" + founders.getFirst())
+                        .redirectErrorStream(true)
+                        .redirectOutput(directory.resolve("waiting.log").toFile())
+                        .start();
+        try {
+            await().atMost(LIMIT)
+                    .until(() -> Files.exists(home.resolve("forming")) || !process.isAlive());
+            assertThat(process.isAlive())
+                    .as(Files.readString(directory.resolve("waiting.log")))
+                    .isTrue();
+
+            process.destroy();
+
+            assertThat(process.waitFor(LIMIT)).isTrue();
+        } finally {
+            process.destroyForcibly();
+        }
     }
 }

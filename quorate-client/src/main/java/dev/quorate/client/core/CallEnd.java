@@ -19,7 +19,18 @@ public sealed interface CallEnd {
     /// No attempt was applied, and none will be.
     ///
     /// @param code that of the node's error, or `TRYAGAIN`
-    record NotApplied(String code, String sentence) implements CallEnd {}
+    /// @param isOfLogin whether the nodes have refused the client's connections, and not the
+    ///   command
+    record NotApplied(String code, String sentence, boolean isOfLogin) implements CallEnd {
+        public NotApplied(String code, String sentence) {
+            this(code, sentence, /* isOfLogin= */ false);
+        }
+
+        /// Whether an operator can end its cause with a password, a user or a certificate.
+        boolean isOfCredentials() {
+            return isOfLogin || code.equals("WRONGPASS") || code.equals("NOAUTH");
+        }
+    }
 
     /// An attempt may have been applied, or may still be.
     record InDoubt(String sentence) implements CallEnd {}

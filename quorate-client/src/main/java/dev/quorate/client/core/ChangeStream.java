@@ -14,6 +14,7 @@ public final class ChangeStream {
     private final String type;
     private final String key;
     private final Listener listener;
+    private final PollRetries retries;
     private String position;
     private @Nullable RetriedCall call;
     private boolean isClosed;
@@ -33,6 +34,7 @@ public final class ChangeStream {
         this.key = key;
         this.position = position;
         this.listener = listener;
+        retries = new PollRetries(core);
     }
 
     /// Asks for the changes after those that were delivered.
@@ -54,12 +56,11 @@ public final class ChangeStream {
 
     private void replied(CallEnd end) {
         if (end instanceof CallEnd.NotApplied refusal) {
-            if (refusal.code().equals("TRYAGAIN")) {
-                poll();
-            } else {
+            if (!retries.retry(refusal, this::poll)) {
                 listener.ended(refusal);
             }
         } else if (end instanceof CallEnd.Replied reply) {
+            retries.succeeded();
             if (reply.value() instanceof RespValue.Failure gone) {
                 listener.ended(new CallEnd.NotApplied(gone.code(), gone.message()));
             } else {
@@ -72,6 +73,7 @@ public final class ChangeStream {
     /// Ends the polls; the listener is not called again.
     public void close() {
         isClosed = true;
+        retries.cancel();
         if (call != null) {
             call.cancel();
         }

@@ -32,6 +32,10 @@ public final class ClientCore {
     final ProcedureRoutes routes = new ProcedureRoutes();
     final ClientObserver observer;
     final ClientCounters counters = new ClientCounters();
+
+    /// The polls that wait for the end of a backoff.
+    final Set<PollRetries> paused = new LinkedHashSet<>();
+
     private final ClientSettings settings;
     private final String clientId;
     private final Set<RetriedCall> calls = new LinkedHashSet<>();
@@ -253,6 +257,7 @@ public final class ClientCore {
             last.end();
         }
         giveUp(call -> !lasting.contains(call));
+        List.copyOf(paused).forEach(PollRetries::resume);
         series.hurry();
         whenSettled = done;
         timers.after(CLOSE_NANOS, this::disconnect);

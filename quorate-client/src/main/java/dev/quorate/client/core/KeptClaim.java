@@ -14,6 +14,7 @@ public final class KeptClaim {
     private ClientTimers.Timer pause = ClientTimers.Timer.NONE;
     private int failures;
     private boolean wasMade;
+    private boolean wasRetried;
     private boolean isMade;
 
     /// Gets the outcome of the first attempt.
@@ -21,10 +22,10 @@ public final class KeptClaim {
         /// The announcement exists for the first time.
         void made();
 
-        /// The first attempt has failed, and there is no other.
+        /// The first attempt was refused, or no attempt can succeed. There is no other.
         void failed(CallEnd.NotApplied cause);
 
-        /// A later attempt has failed, and is repeated.
+        /// An attempt has failed, and is repeated.
         void retried(CallEnd.NotApplied cause);
     }
 
@@ -85,10 +86,13 @@ public final class KeptClaim {
 
         @Override
         public void failed(CallEnd.NotApplied cause) {
-            if (!wasMade) {
+            boolean isHopeless = cause.code().equals("INVALID") && !cause.isOfLogin();
+            boolean isOutage = cause.code().equals("TRYAGAIN");
+            if (!wasMade && (isHopeless || !(wasRetried || isOutage))) {
                 listener.failed(cause);
                 return;
             }
+            wasRetried = true;
             if (failures++ == 0 && !core.isClosed()) {
                 listener.retried(cause);
             }

@@ -131,7 +131,7 @@ public final class RetriedCall {
         if (refusal == null) {
             connections.await(command, number, resume);
         } else {
-            fail(refusal.code(), refusal.message());
+            fail(new CallEnd.NotApplied(refusal.code(), refusal.message(), /* isOfLogin= */ true));
         }
     }
 
@@ -307,14 +307,18 @@ public final class RetriedCall {
         fail(code, why + ": " + cause);
     }
 
-    /// A write is rejected only if every attempt was (rule C2).
     private void fail(String code, String sentence) {
+        fail(new CallEnd.NotApplied(code, sentence));
+    }
+
+    /// A write is rejected only if every attempt was (rule C2).
+    private void fail(CallEnd.NotApplied cause) {
         if (command.hasEffect() && (!inFlight.isEmpty() || doubt != null)) {
             end(
                     new CallEnd.InDoubt(
-                            doubt == null ? sentence : sentence + "; before that: " + doubt));
+                            cause.sentence() + (doubt == null ? "" : "; before that: " + doubt)));
         } else {
-            end(new CallEnd.NotApplied(code, sentence));
+            end(cause);
         }
     }
 

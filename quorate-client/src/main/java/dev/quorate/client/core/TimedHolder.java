@@ -11,6 +11,8 @@ public final class TimedHolder {
     /// Above all other numbers; it also refuses a request that arrives later.
     private static final long ABANDON = Long.MAX_VALUE;
 
+    private static final long LOGIN_PAUSE_MILLIS = 1_000;
+
     private final ClientCore core;
     private final String name;
     private final String id;
@@ -67,13 +69,23 @@ public final class TimedHolder {
                 ClientCommand.of(ClientCommand.Kind.REPEATABLE, "Q.KEEP", name, id, number, millis),
                 ClientCore.DEADLINE_MAX.toNanos(),
                 end -> {
-                    long left = leftMillis - ClientCore.DEADLINE_MAX.toMillis();
                     boolean hasTimedOut =
                             end instanceof CallEnd.InDoubt
                                     || (end instanceof CallEnd.NotApplied failure
                                             && failure.code().equals("TRYAGAIN"));
+                    boolean isLockedOut =
+                            end instanceof CallEnd.NotApplied failure && failure.isOfCredentials();
+                    long left =
+                            leftMillis
+                                    - (isLockedOut
+                                            ? LOGIN_PAUSE_MILLIS
+                                            : ClientCore.DEADLINE_MAX.toMillis());
                     if (hasTimedOut && left > 0 && !core.isClosed()) {
                         send(number, millis, left, later -> {});
+                    } else if (isLockedOut && left > 0 && !core.isClosed()) {
+                        core.timers.after(
+                                LOGIN_PAUSE_MILLIS * ClientTime.MILLI_NANOS,
+                                () -> send(number, millis, left, later -> {}));
                     }
                     listener.accept(end);
                 });

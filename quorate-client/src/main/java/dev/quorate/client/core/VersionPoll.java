@@ -18,6 +18,8 @@ public final class VersionPoll {
     private final ClientCore core;
     private final List<String> command;
     private final Listener listener;
+    private final PollRetries retries;
+    private boolean isFirst = true;
     private long version = NO_VERSION;
     private @Nullable RetriedCall call;
     private boolean isClosed;
@@ -27,7 +29,10 @@ public final class VersionPoll {
         /// Receives the first value or another one, and calls [#poll] for the next.
         void changed(RespValue value);
 
-        /// There is no first value in time, or the polls cannot continue.
+        /// There is no first value in time. The polls go on.
+        default void delayed(CallEnd.NotApplied cause) {}
+
+        /// The first poll was refused, or the polls cannot continue.
         void ended(CallEnd.NotApplied cause);
     }
 
@@ -35,6 +40,7 @@ public final class VersionPoll {
         this.core = core;
         this.command = command;
         this.listener = listener;
+        retries = new PollRetries(core);
     }
 
     /// Waits for another value than the last one.
@@ -61,13 +67,18 @@ public final class VersionPoll {
     }
 
     private void replied(CallEnd end) {
+        boolean wasFirst = isFirst;
+        isFirst = false;
         if (end instanceof CallEnd.NotApplied refusal) {
-            if (refusal.code().equals("TRYAGAIN") && version != NO_VERSION) {
-                poll();
-            } else {
+            // the caller still waits for the first poll, and so gets a wrong password at once
+            boolean isOutage = refusal.code().equals("TRYAGAIN");
+            if ((wasFirst && !isOutage) || !retries.retry(refusal, this::poll)) {
                 listener.ended(refusal);
+            } else if (wasFirst) {
+                listener.delayed(refusal);
             }
         } else if (end instanceof CallEnd.Replied reply) {
+            retries.succeeded();
             long last = version;
             version = reply.value().at(0).number();
             if (version == last) {
@@ -81,6 +92,7 @@ public final class VersionPoll {
     /// Ends the polls; the listener is not called again.
     public void close() {
         isClosed = true;
+        retries.cancel();
         if (call != null) {
             call.cancel();
         }

@@ -20,6 +20,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -27,19 +28,20 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class ClientDriver {
     private static final long BACKLOG_PAUSE_NANOS = 200_000;
+    private static final String CALLBACK_THREAD = "quorate-client-callback";
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition earlier = lock.newCondition();
     private final Map<Long, SocketConnection> sockets = new HashMap<>();
-    private final @Nullable SSLContext tls;
+    private final @Nullable Supplier<SSLContext> tls;
     private final ClientCore core;
     private final ExecutorService callbacks =
-            Executors.newCachedThreadPool(task -> daemon("quorate-client-callback", task));
+            Executors.newCachedThreadPool(task -> daemon(CALLBACK_THREAD, task));
     private long wakeNanos;
     private boolean isStopped;
 
     private ClientDriver(
-            ClientSettings settings, @Nullable SSLContext tls, ClientObserver observer) {
+            ClientSettings settings, @Nullable Supplier<SSLContext> tls, ClientObserver observer) {
         this.tls = tls;
         core = new ClientCore(settings, new Sockets(), new SecureRandom(), now(), observer);
     }
@@ -49,7 +51,7 @@ public final class ClientDriver {
     /// @param tls null for plain connections
 
     public static ClientDriver start(
-            ClientSettings settings, @Nullable SSLContext tls, ClientObserver observer) {
+            ClientSettings settings, @Nullable Supplier<SSLContext> tls, ClientObserver observer) {
         ClientDriver driver = new ClientDriver(settings, tls, observer);
         daemon("quorate-client-timer", driver::runTimer).start();
         return driver;
@@ -107,6 +109,11 @@ public final class ClientDriver {
     /// For the application's code, which may block. Its threads end when they are idle.
     public Executor callbacks() {
         return callbacks;
+    }
+
+    /// Whether this thread is one of the [#callbacks].
+    public static boolean isInCallback() {
+        return Thread.currentThread().getName().equals(CALLBACK_THREAD);
     }
 
     private void runTimer() {

@@ -18,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -34,7 +35,7 @@ final class SocketConnection {
     private static final int BUFFER_BYTES = 32 << 10;
 
     private final String address;
-    private final @Nullable SSLContext tls;
+    private final @Nullable Supplier<SSLContext> tls;
     private final ObjIntConsumer<byte[]> received;
     private final BiConsumer<String, Boolean> ended;
     private volatile Socket plain = new Socket(Proxy.NO_PROXY);
@@ -45,7 +46,7 @@ final class SocketConnection {
     /// @param ended gets the cause, and whether another try would fail, too; perhaps twice
     SocketConnection(
             String address,
-            @Nullable SSLContext tls,
+            @Nullable Supplier<SSLContext> tls,
             ObjIntConsumer<byte[]> received,
             BiConsumer<String, Boolean> ended) {
         this.address = address;
@@ -101,7 +102,8 @@ final class SocketConnection {
         }
         SSLSocket secured =
                 (SSLSocket)
-                        tls.getSocketFactory()
+                        tls.get()
+                                .getSocketFactory()
                                 .createSocket(
                                         plain, target.getHostString(), target.getPort(), true);
         SSLParameters parameters = secured.getSSLParameters();

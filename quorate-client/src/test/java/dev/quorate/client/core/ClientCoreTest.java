@@ -610,4 +610,126 @@ class ClientCoreTest {
         assertThat(sent.subList(before, sent.size()))
                 .noneMatch(one -> one.text().startsWith("Q.WRITE"));
     }
+
+    private void follow() {
+        VersionPoll[] poll = new VersionPoll[1];
+        VersionPoll.Listener listener =
+                new VersionPoll.Listener() {
+                    @Override
+                    public void changed(RespValue value) {
+                        events.add(value.text());
+                        automatic.add(() -> poll[0].poll());
+                    }
+
+                    @Override
+                    public void delayed(CallEnd.NotApplied cause) {
+                        events.add("delayed");
+                    }
+
+                    @Override
+                    public void ended(CallEnd.NotApplied cause) {
+                        events.add(cause.code());
+                    }
+                };
+        step(() -> poll[0] = core.follow(List.of("Q.MEMBERS", "ELECTION", "x"), SECOND, listener));
+    }
+
+    private void watch() {
+        ChangeStream.Listener listener =
+                new ChangeStream.Listener() {
+                    @Override
+                    public void changed(List<RespValue> changes, String position) {
+                        events.add(position);
+                    }
+
+                    @Override
+                    public void ended(CallEnd.NotApplied cause) {
+                        events.add(cause.code());
+                    }
+                };
+        step(() -> core.watch("t", "k", "0-0", listener));
+    }
+
+    /// The nodes close all connections, and refuse new ones for a while.
+    private void lockOut(long millis) {
+        hello = "-WRONGPASS invalid\r\n";
+        List<Long> connections = List.copyOf(open.keySet());
+        step(() -> connections.forEach(id -> core.disconnected(id, "reset", false)));
+        pass(millis);
+        hello = "%0\r\n";
+        pass(4_000);
+    }
+
+    @Test
+    void aFollowerOutlastsAWrongPassword() {
+        follow();
+        reply(last(), "*2\r\n:1\r\n+a");
+
+        lockOut(100_000);
+        reply(last(), "*2\r\n:2\r\n+b");
+
+        assertThat(events).containsExactly("a", "b");
+    }
+
+    @Test
+    void aWatchOutlastsAWrongPassword() {
+        watch();
+
+        lockOut(100_000);
+        reply(last(), "*2\r\n+0-7\r\n*0");
+
+        assertThat(events).containsExactly("0-7");
+    }
+
+    @Test
+    void aFollowerBeginsInAnOutage() {
+        silent.addAll(List.of("a:1", "b:1"));
+        follow();
+        pass(40_000);
+        silent.clear();
+        pass(12_000);
+
+        reply(last(), "*2\r\n:1\r\n+a");
+
+        assertThat(events).containsExactly("delayed", "a");
+    }
+
+    @Test
+    void aMissingRightEndsAFollowerOnlyIfItLasts() {
+        follow();
+        reply(last(), "*2\r\n:1\r\n+a");
+        for (int round = 0; round < 40; round++) {
+            assertThat(events).hasSize(round < 28 ? 1 : events.size());
+            reply(last(), "-NOPERM no right");
+            pass(2_100);
+        }
+
+        assertThat(events).containsExactly("a", "NOPERM");
+    }
+
+    @Test
+    void closingTheClientEndsAFollowerThatWaitsForItsRetry() {
+        follow();
+        reply(last(), "*2\r\n:1\r\n+a");
+        reply(last(), "-NOPERM no right");
+
+        step(() -> core.close(true, () -> {}));
+
+        assertThat(events).containsExactly("a", "CLOSED");
+    }
+
+    @Test
+    void theReleaseOfATimedLockOutlastsAWrongPassword() {
+        TimedHolder holder = core.timedHolder("job");
+        step(() -> holder.take(3_600_000, SECOND, ends::add));
+        reply(last(), "*1\r\n:7");
+        hello = "-WRONGPASS invalid\r\n";
+        List<Long> connections = List.copyOf(open.keySet());
+        step(() -> connections.forEach(id -> core.disconnected(id, "reset", false)));
+
+        step(() -> holder.keepFor(0, ends::add));
+        lockOut(5_000);
+
+        assertThat(last().text()).startsWith("Q.KEEP job");
+    }
 }

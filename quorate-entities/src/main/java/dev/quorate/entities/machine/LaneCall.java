@@ -7,6 +7,8 @@ import dev.quorate.kv.engine.RowSource;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.types.Bytes;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -21,6 +23,8 @@ final class LaneCall implements RowSource {
     /// The lane's watchdog must find the call running so often. A count, unlike a time, does not
     /// grow while the whole process pauses.
     private static final int POLLS_MAX = 3;
+
+    private static final long INTERRUPT_SECONDS = 10;
 
     /// What a call is about.
     ///
@@ -197,7 +201,9 @@ final class LaneCall implements RowSource {
         }
     }
 
-    /// Takes the rows from a detached call, and interrupts its thread.
+    /// Takes the rows from a detached call, and interrupts its thread: at once if it waits, and
+    /// otherwise only if it still runs after a while. An interrupt during I/O closes the channel,
+    /// which other handlers may share.
     void abandon() {
         lock.lock();
         try {
@@ -205,6 +211,26 @@ final class LaneCall implements RowSource {
             if (state == State.DETACHED || state == State.ON_VIEW) {
                 move(State.ABANDONED);
                 release.run();
+                boolean waits =
+                        thread.getState() == Thread.State.WAITING
+                                || thread.getState() == Thread.State.TIMED_WAITING;
+                if (waits) {
+                    thread.interrupt();
+                } else {
+                    CompletableFuture.delayedExecutor(
+                                    INTERRUPT_SECONDS, TimeUnit.SECONDS, Runnable::run)
+                            .execute(this::interruptUnlessEnded);
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void interruptUnlessEnded() {
+        lock.lock();
+        try {
+            if (state == State.ABANDONED) {
                 thread.interrupt();
             }
         } finally {

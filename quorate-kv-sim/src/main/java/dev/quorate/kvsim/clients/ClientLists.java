@@ -199,7 +199,7 @@ public final class ClientLists {
                     cluster.event(client.name + " " + command.words() + ": " + end);
                     program.count(end.getClass().getSimpleName());
                     boolean isMalformed =
-                            end instanceof CallEnd.NotApplied(String code, String sentence)
+                            end instanceof CallEnd.NotApplied(String code, String sentence, _)
                                     && !code.equals("TRYAGAIN")
                                     && !sentence.startsWith("EXPIRED");
                     if (isMalformed || (isCalm && !(end instanceof CallEnd.Replied))) {

@@ -26,7 +26,8 @@ import java.util.function.Consumer;
 /// abandon timed locks.
 ///
 /// Rule C9: otherwise a lock of an hour would stay without a holder. Rule C11: otherwise a listener
-/// would go back to a former leader, or a setting would be changed twice.
+/// would go back to a former leader, or a setting would be changed twice. Rule C13: otherwise what
+/// begins in an outage would end with it.
 public final class ClientRecipes {
     private static final long SECOND = 1_000_000_000;
     private static final String SETTING = "app.counter";
@@ -73,7 +74,7 @@ public final class ClientRecipes {
 
         @Override
         public void failed(CallEnd.NotApplied cause) {
-            cluster.after(SECOND / 10, this::announce);
+            throw cluster.unsafe(client.name + " gives up its announcement: " + cause);
         }
 
         @Override
@@ -96,8 +97,8 @@ public final class ClientRecipes {
 
                                         @Override
                                         public void ended(CallEnd.NotApplied cause) {
-                                            cluster.after(
-                                                    SECOND / 10, () -> follow(consumer, command));
+                                            throw cluster.unsafe(
+                                                    client.name + " stops following: " + cause);
                                         }
                                     }));
         }

@@ -5,6 +5,8 @@ import dev.quorate.service.Change;
 import dev.quorate.service.ChangeHistory;
 import dev.quorate.service.KeyHistory;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
@@ -118,6 +120,25 @@ public final class KeyChanges {
                 new Recent(
                         new ChangeHistory(appliedIndex, burstBytesMax, lost::add),
                         ChangeHistory.BYTES_MAX);
+    }
+
+    /// Whether a watch of a key or an entity has asked this replica.
+    boolean isWatched() {
+        return history.isWatched() || entityHistory.isWatched();
+    }
+
+    /// Appends the histories of keys and entities.
+    void write(BytesWriter out) {
+        history.write(out);
+        entityHistory.write(out);
+    }
+
+    /// Continues the histories from [#write], directly after [#begin].
+    void read(BytesReader in) {
+        history = KeyHistory.read(in, BYTES_MAX);
+        changes = new Recent(history.recent(), Integer.MAX_VALUE);
+        entityHistory = KeyHistory.read(in, ChangeHistory.BYTES_MAX);
+        entities = new Recent(entityHistory.recent(), Integer.MAX_VALUE);
     }
 
     /// The following changes belong to this entry.

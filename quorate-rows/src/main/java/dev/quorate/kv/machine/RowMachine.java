@@ -18,6 +18,7 @@ import dev.quorate.kv.keyspace.KeyChanges;
 import dev.quorate.kv.keyspace.KeyMarks;
 import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.kv.keyspace.SavedChanges;
 import dev.quorate.kv.keyspace.Status;
 import dev.quorate.kv.keyspace.Work;
 import dev.quorate.kv.transfer.ChangeRecording;
@@ -146,6 +147,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         programs = programsOn(keys, factories);
         durableApplied = keys.status().index();
         changes.begin(durableApplied);
+        SavedChanges.load(engine, group, durableApplied, changes);
     }
 
     private static List<RowProgram> programsOn(
@@ -687,6 +689,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
 
     @Override
     public void close() {
+        SavedChanges.save(engine, group, keys, changes);
         recordings.release(keys);
         export.close();
         engineReference.close();

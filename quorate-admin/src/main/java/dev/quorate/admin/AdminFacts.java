@@ -41,6 +41,7 @@ record AdminFacts(Path directory, BackupJobs backups, ClientListener clients, Re
                 last.kind().equals("restore") && last.isRunning(),
                 archive.isOn(),
                 (long) archive.lagSeconds(),
-                archive.problem());
+                archive.problem(),
+                backups.missingSchedule());
     }
 }

@@ -30,6 +30,7 @@ import dev.quorate.admin.http.OutboxService;
 import dev.quorate.admin.http.PlacementService;
 import dev.quorate.admin.http.ProblemsDocument;
 import dev.quorate.admin.http.QueriesService;
+import dev.quorate.admin.http.RedisUsersService;
 import dev.quorate.admin.http.SecurityService;
 import dev.quorate.admin.http.SlowLogDocument;
 import dev.quorate.admin.http.TransactionsDocument;
@@ -47,8 +48,12 @@ import dev.quorate.node.backup.ReplicaQueries;
 import dev.quorate.node.changes.ArchiveFeed;
 import dev.quorate.node.config.SettingKey;
 import dev.quorate.node.coordination.SharedSettings;
+import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.health.ProblemList;
 import dev.quorate.node.health.StopVerdict;
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.storage.files.DurableFiles.Readers;
+import dev.quorate.types.Bytes;
 import io.micrometer.core.instrument.Tags;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,6 +63,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The admin interface of a node, also of one that runs inside another program: health checks,
 /// status, metrics, and the requests of `quorate status`, `nodes`, `token` and `cert`.
@@ -67,6 +74,8 @@ import org.jspecify.annotations.Nullable;
 ///         NodeAdmin admin = NodeAdmin.start(node, directory, address)) {
 /// ```
 public final class NodeAdmin implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeAdmin.class);
+
     private final AdminServer server;
     private final BackupJobs backups;
     private final BoundMeters meters;
@@ -101,7 +110,17 @@ public final class NodeAdmin implements AutoCloseable {
     /// @throws IOException if the token cannot be written
     public static NodeAdmin start(Quorate node, Path directory, InetSocketAddress address)
             throws IOException {
-        return start(node, directory, address, null, ClientListener.NONE);
+        NodeAdmin admin = start(node, directory, address, null, ClientListener.NONE);
+        String url = admin.url().replaceFirst("//(0\\.0\\.0\\.0|\\[[0:]+]):", "//127.0.0.1:");
+        try {
+            DurableFiles.replace(
+                    new NodeDirectory(directory).adminAddress(),
+                    Bytes.utf8(url + "\n"),
+                    Readers.ALL);
+        } catch (IOException full) {
+            LOG.warn("Admin address not recorded, so commands need --admin: {}", full.getMessage());
+        }
+        return admin;
     }
 
     /// Starts to listen, for a program with further listeners.
@@ -150,6 +169,7 @@ public final class NodeAdmin implements AutoCloseable {
                                 new EntitiesService(node),
                                 new OutboxService(node),
                                 new LocksService(node),
+                                new RedisUsersService(node),
                                 new EventsService(self, events::latest, peers),
                                 new ClusterBackupsService(node, peers));
         HttpService all = rules -> rules.register(new ForwardingService(node, peers), own);

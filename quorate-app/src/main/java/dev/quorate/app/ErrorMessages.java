@@ -10,6 +10,7 @@ import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.recovery.RecoveryRefused;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,21 @@ public final class ErrorMessages {
 
     /// The explanation; null for a failure that is a bug of the program.
     static @Nullable String sentence(Throwable failure) {
+        String cause = cause(failure);
+        return cause == null ? null : cause + ownerRemedy(failure);
+    }
+
+    /// One start as root leaves files that the node's own user cannot change.
+    private static String ownerRemedy(Throwable failure) {
+        for (Throwable at = failure; at != null; at = at.getCause()) {
+            if (at instanceof AccessDeniedException denied) {
+                return FileErrors.ownerRemedy(Path.of(denied.getFile()));
+            }
+        }
+        return "";
+    }
+
+    private static @Nullable String cause(Throwable failure) {
         return switch (failure) {
             case CommandFailure refused -> refused.getMessage();
             case ConfigRefused refused -> refused.getMessage() + ".";

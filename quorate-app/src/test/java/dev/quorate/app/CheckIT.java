@@ -16,6 +16,7 @@ import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.engine.RocksEngine;
 import dev.quorate.kv.engine.WriteSet;
 import dev.quorate.node.directory.NodeDirectory;
+import dev.quorate.node.health.Problem;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
@@ -125,7 +126,10 @@ class CheckIT {
     }
 
     private static void repair(Fleet fleet) throws IOException {
-        String json = fleet.run(2, "check", "--repair", "--from", "n3", "--json").expect(0);
+        Remedy printed = Remedy.of(fleet.home(2), Problem.Kind.REPLICAS_DIFFER, "");
+        String json =
+                new Remedy(fleet.home(2), printed.text().replace("NODE`", "NODE --json`"))
+                        .run("--repair", "NODE", "n3");
         List<ChecksDocument.CheckedGroup> groups =
                 ReportJson.read(json, ChecksDocument.class).groups();
         assertThat(groups).hasSize(1);

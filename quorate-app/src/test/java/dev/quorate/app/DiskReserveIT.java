@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.node.health.Problem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -103,7 +104,7 @@ class DiskReserveIT {
                         "node 1 stops following after %d MiB, %d MiB are free"
                                 .formatted(written / 8, freeMib(fleet, 1)));
 
-                fleet.run(2, "leave", "1").expect(0);
+                Remedy.of(fleet.home(2), Problem.Kind.DISK_FULL, "node 1").run("leave");
 
                 assertThat(fleet.endsWithin(1, LIMIT)).as(fleet.lastOutput(1)).isTrue();
                 // the client must first learn that the node is gone

@@ -68,7 +68,7 @@ public final class NodeCore {
     private final LogMemory memory;
     private final DiskReserve reserve;
     private @Nullable String failed;
-    private boolean refusedByPeer;
+    private final RemovalNotices removals;
 
     /// Restores a node from its journal.
     ///
@@ -94,6 +94,7 @@ public final class NodeCore {
                 new MetadataGroup(
                         turn, config.founding(), kept, config.raftLimits().compactEntries());
         hints = new LeaderHints(config.self(), turn);
+        removals = new RemovalNotices(turn);
         MetadataReports reports = new MetadataReports(turn);
         quarantine = new Quarantine(config.self(), turn, reports, lost);
         OwnAnswers ownAnswers = new OwnAnswers();
@@ -207,6 +208,9 @@ public final class NodeCore {
         }
         if (deadline - transactions.nextDeadlineNanos() > 0) {
             deadline = transactions.nextDeadlineNanos();
+        }
+        if (removals.isPending() && deadline - removals.deadlineNanos() > 0) {
+            deadline = removals.deadlineNanos();
         }
         long hosted = registry.nextDeadlineNanos();
         return deadline - hosted < 0 ? deadline : hosted;
@@ -353,7 +357,7 @@ public final class NodeCore {
             case NodeInput.JournalPressed() -> registry.compact();
             case NodeInput.DiskMeasured(var space) -> reserve.measured(space, registry);
             case NodeInput.LoadMeasured(NodeLoad load) -> report(load);
-            case NodeInput.TurnedAway(NodeId by, String why) -> refusedByPeer(by, why);
+            case NodeInput.TurnedAway notice -> removals.received(notice);
             case NodeInput.JournalFailed(String cause) -> {
                 failed = "the journal has failed: " + cause;
                 requests.close(failed);
@@ -419,18 +423,11 @@ public final class NodeCore {
                 || mover.hasWork()
                 || transactions.hasWork());
         registry.sleeping().flush();
-        turn.end();
-    }
-
-    /// Handles a peer's notice that this node was removed, which a node that is cut off from group
-    /// 0 does not get from its log. One peer is enough: removal is final, so no newer view reverts
-    /// it.
-    private void refusedByPeer(NodeId by, String why) {
-        if (!refusedByPeer) {
-            refusedByPeer = true;
-            turn.trace(new Trace.NodeTurnedAway(by, why));
-            turn.emit(new NodeEffect.Dismissed(by + " reports: " + why));
+        if (removals.isPending()) {
+            GroupReplica zero = registry.find(GroupId.METADATA);
+            removals.check(zero != null && zero.leader() != null);
         }
+        turn.end();
     }
 
     /// Sends this node's load to the leader of group 0.

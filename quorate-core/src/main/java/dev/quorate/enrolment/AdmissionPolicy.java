@@ -136,8 +136,25 @@ public final class AdmissionPolicy {
                         new TopologyChange.Join(inquiry.claim().succeeding(member).node(next)));
             }
         }
-        return new Register(
-                new TopologyChange.Join(inquiry.claim().node(next)), /* replaced= */ null);
+        return view.topology().nodes().reversed().stream()
+                .filter(member -> member.linksAddress().equals(inquiry.name()))
+                .findFirst()
+                .map(revoked -> succeed(revoked, inquiry.claim().succeeding(revoked).node(next)))
+                .orElseGet(() ->
+                        new Register(
+                                new TopologyChange.Join(inquiry.claim().node(next)),
+                                /* replaced= */ null));
+    }
+
+    /// A member whose key is revoked cannot return, so its removal needs no wait and no check.
+    private static Register succeed(NodeInfo revoked, NodeInfo successor) {
+        MetadataEntry join = new TopologyChange.Join(successor);
+        return revoked.state() == NodeState.DRAINING || revoked.state() == NodeState.DECOMMISSIONED
+                ? new Register(join, /* replaced= */ null)
+                : new Register(
+                        new MetadataEntry.Batch(
+                                List.of(new TopologyChange.StartDecommission(revoked.id()), join)),
+                        revoked.id());
     }
 
     private Verdict replace(MetadataView view, NodeInfo member, MetadataEntry join) {

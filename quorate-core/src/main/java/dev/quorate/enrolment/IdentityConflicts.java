@@ -30,7 +30,9 @@ public final class IdentityConflicts {
         /// A node with this cluster's name and secret belongs to another cluster.
         SECOND_CLUSTER,
         /// The loss of one directory during a partition would found a second cluster.
-        SOLE_FOUNDER
+        SOLE_FOUNDER,
+        /// A member was recovered without this node, which still runs.
+        RECOVERED_APART
     }
 
     /// One conflict.
@@ -119,6 +121,25 @@ public final class IdentityConflicts {
                 new Conflict(Kind.COPY_RUNS, copy.toString(), "A link was refused: " + cause + "."),
                 nowNanos + KEPT_NANOS,
                 view -> !view.isRevoked(copy));
+    }
+
+    /// Takes the refusal of a member that a recovery has made a cluster of its own.
+    public void recoveredApart(NodeId member, long nowNanos) {
+        add(
+                new Conflict(
+                        Kind.RECOVERED_APART,
+                        Long.toString(member.value()),
+                        "Node %d was recovered without nodes that still run, and may serve outdated data as a second cluster."
+                                .formatted(member.value())),
+                nowNanos + Long.MAX_VALUE / 2,
+                view -> view.topology().node(member) != null && !view.isRevoked(member));
+    }
+
+    /// A link to a member is up, so it belongs to this cluster.
+    public void linked(NodeId member) {
+        sightings.removeIf(one ->
+                one.conflict().kind() == Kind.RECOVERED_APART
+                        && one.conflict().subject().equals(Long.toString(member.value())));
     }
 
     /// The conflicts that last.

@@ -13,6 +13,9 @@ import java.util.stream.Collectors;
 public record ArchiveHole(long afterMicros, long untilMicros, String cause) {
     public static final long OPEN = Long.MAX_VALUE;
 
+    /// The cause of the hole that an operator makes on purpose.
+    public static final String REPLACED = "a backup was restored, or the cluster was recovered";
+
     private static final int CAUSE_LENGTH_MAX = 180;
     private static final Pattern LINE = Pattern.compile("(\\d{1,18}) (\\d{1,18}|open) (.*)");
 

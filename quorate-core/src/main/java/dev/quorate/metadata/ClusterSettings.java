@@ -31,7 +31,7 @@ public final class ClusterSettings {
     /// Number of replicas of each data group.
     public static final String REPLICATION_FACTOR = "cluster.replication-factor";
 
-    /// The replication factor that an operator has chosen for three or more nodes. Free text.
+    /// The replication factor that an operator has chosen. Free text.
     public static final String CHOSEN_FACTOR = "cluster.chosen-factor";
 
     /// Whether the cluster finalizes an upgrade automatically once every node supports the new

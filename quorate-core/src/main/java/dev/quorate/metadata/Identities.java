@@ -20,6 +20,9 @@ public record Identities(List<StagedKey> staged, List<RevokedKey> revoked) {
     /// Maximum number of revoked keys.
     public static final int REVOKED_MAX = 65_536;
 
+    /// The reason with which a recovery revokes the keys of the lost nodes.
+    public static final String RECOVERY_REASON = "lost for ever; removed by a recovery";
+
     /// A key that a node is about to switch to.
     public record StagedKey(NodeId node, Bytes spkiSha256) {
         public StagedKey {
@@ -37,6 +40,11 @@ public record Identities(List<StagedKey> staged, List<RevokedKey> revoked) {
             Sha256.require("a key pin", spkiSha256);
             GroupInfo.requireNotNegative("index", index);
         }
+    }
+
+    /// Whether a peer's refusal of a link names a recovery as its cause.
+    public static boolean isOfRecovery(String refusal) {
+        return refusal.contains(RECOVERY_REASON);
     }
 
     public Identities {

@@ -119,10 +119,12 @@ public record MetadataView(
     /// The reason why a node with this key permanently no longer belongs to the cluster; null if it
     /// does, or if this view may only be outdated.
     public @Nullable String whyGone(NodeId id, Bytes spkiSha256) {
-        if (topology.stateOf(id) == NodeState.REMOVED) {
-            return "it has left the cluster, or was removed from it";
-        }
         Identities.RevokedKey revoked = identities.revocation(spkiSha256);
+        if (topology.stateOf(id) == NodeState.REMOVED) {
+            return revoked != null && revoked.reason().equals(Identities.RECOVERY_REASON)
+                    ? "it was declared " + revoked.reason()
+                    : "it has left the cluster, or was removed from it";
+        }
         Bytes staged = identities.stagedKey(id);
         // during a change of keys the staged one may still be valid
         boolean hasAnother =

@@ -22,6 +22,10 @@ public record RestoreState(String name, long number, Stage stage) {
     /// entries for that are applied.
     public static final RegistryKey PROGRESS = new RegistryKey("restore", "metadata", "");
 
+    private static final String REFUSAL_END =
+            " is incomplete: wait for its end, repeat it, or end it with `quorate restore"
+                    + " --cancel`";
+
     /// How far a restore has come. The order is part of the format: append only.
     public enum Stage {
         /// The vShards are closed to clients, and then checked for data. Nothing is deleted.
@@ -77,10 +81,12 @@ public record RestoreState(String name, long number, Stage stage) {
 
     /// Why other operations are refused meanwhile, and what to do.
     public String refusal() {
-        return "the restore of backup "
-                + name
-                + " is incomplete: wait for its end, repeat it, or end it with `quorate restore"
-                + " --cancel`";
+        return "the restore of backup " + name + REFUSAL_END;
+    }
+
+    /// Whether a message has the [#refusal] of some restore.
+    public static boolean isRefusal(String message) {
+        return message.contains(REFUSAL_END);
     }
 
     /// The entry that stores this state, without any check.

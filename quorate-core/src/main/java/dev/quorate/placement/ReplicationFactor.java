@@ -8,20 +8,19 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.SettingVersions;
 import java.util.List;
 
-/// Changes of the replication factor. A cluster that was founded with one or two nodes keeps that
-/// many replicas when nodes join, until an operator chooses another number.
+/// Changes of the replication factor. A cluster with a lower factor than three keeps it when nodes
+/// join, until an operator chooses another.
 public final class ReplicationFactor {
     /// The fewest replicas with which a group survives the failure of a node, and the default.
     public static final int FAULT_TOLERANT = 3;
 
     private ReplicationFactor() {}
 
-    /// Whether there are enough nodes to survive a failure but too few replicas, and no operator
-    /// has chosen that.
+    /// Whether there are fewer replicas than nodes and than three, and no operator has chosen that.
     public static boolean isOutgrown(MetadataView view) {
         int factor = Placement.replicationFactor(view);
         return factor < FAULT_TOLERANT
-                && nodes(view) >= FAULT_TOLERANT
+                && nodes(view) > factor
                 && !choice(factor)
                         .value()
                         .equals(view.settings().get(ClusterSettings.CHOSEN_FACTOR));
@@ -39,13 +38,15 @@ public final class ReplicationFactor {
                     "The replication factor is %d and cannot be lowered below %d: the failure of one node could lose data."
                             .formatted(present, lowest));
         }
-        if (factor > Math.max(present, nodes(view))) {
+        // groups grow towards three replicas when nodes join
+        int now = factor == FAULT_TOLERANT ? Math.min(factor, nodes(view)) : factor;
+        if (now > Math.max(present, nodes(view))) {
             throw new IllegalArgumentException(
                     "A replication factor of %d needs as many nodes, and only %d can take replicas. Add nodes first."
                             .formatted(factor, nodes(view)));
         }
         if (factor > present) {
-            requireAllowedNodes(view, factor);
+            requireAllowedNodes(view, now);
         }
         MetadataEntry.SetClusterSetting setting =
                 new MetadataEntry.SetClusterSetting(

@@ -1,6 +1,7 @@
 package dev.quorate.recovery;
 
 import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.Identities;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataEntry.DenyNode;
 import dev.quorate.metadata.MetadataOutcome;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// The entry of group 0 that removes all lost nodes: their keys are revoked, and the groups consist
 /// of survivors.
 final class NodeRemoval {
-    private static final String REASON = "lost for ever; removed by a recovery";
 
     private final MetadataView view;
     private final List<NodeId> lost;
@@ -49,7 +49,9 @@ final class NodeRemoval {
     MetadataEntry entry() {
         List<MetadataEntry> entries = new ArrayList<>();
         for (NodeId node : lost) {
-            entries.add(new DenyNode(node, REASON, List.of(), DenyNode.Care.FORCED));
+            entries.add(
+                    new DenyNode(
+                            node, Identities.RECOVERY_REASON, List.of(), DenyNode.Care.FORCED));
         }
         boolean areFree = true;
         for (GroupInfo info : view.routing().groups()) {

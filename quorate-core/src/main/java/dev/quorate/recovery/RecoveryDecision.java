@@ -1,5 +1,6 @@
 package dev.quorate.recovery;
 
+import dev.quorate.metadata.NodeInfo;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import java.util.List;
@@ -56,5 +57,19 @@ public record RecoveryDecision(
     /// @throws RecoveryRefused if the cluster cannot be recovered from them
     public static RecoveryDecision of(Survivors survivors, long indexGap, long copyBytesMax) {
         return new RecoveryPlanner(survivors).decide(indexGap, copyBytesMax);
+    }
+
+    /// A decision that loses nothing, and to which entries of group 0 can be added.
+    ///
+    /// @throws RecoveryRefused unless all nodes have survived
+    public static RecoveryDecision ofMetadata(Survivors survivors) {
+        return new RecoveryPlanner(survivors).decideForMetadata();
+    }
+
+    /// The records of the nodes that the plan removes.
+    public List<NodeInfo> lostNodes(Survivors survivors) {
+        return RecoveryPlanner.metadataOf(survivors).view().topology().nodes().stream()
+                .filter(node -> plan.lost().contains(node.id()))
+                .toList();
     }
 }

@@ -4,6 +4,7 @@ import dev.quorate.api.UnknownCommand;
 import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.StoredReplica;
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.HostedServices;
 import dev.quorate.metadata.IssuedNumbers;
@@ -12,6 +13,7 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
+import dev.quorate.metadata.RevivedUsers;
 import dev.quorate.metadata.RoutingChange;
 import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.VShardMove;
@@ -34,6 +36,8 @@ import java.util.stream.Stream;
 
 /// Makes a [RecoveryDecision].
 final class RecoveryPlanner {
+    private static final int SETTINGS_ADDED_MAX = 8;
+
     private final Survivors survivors;
     private final List<SurvivingReplica> replicas = new ArrayList<>();
     private final MetadataState metadata;
@@ -118,6 +122,17 @@ final class RecoveryPlanner {
             refused.initCause(unknown);
             throw refused;
         }
+    }
+
+    /// See [RecoveryDecision#ofMetadata].
+    RecoveryDecision decideForMetadata() {
+        RecoveryPlan plan = RecoveryPlan.of(metadata, survivors.nodes(), replicas);
+        if (!plan.lost().isEmpty() || !plan.steps().isEmpty()) {
+            throw new RecoveryRefused(
+                    "this needs the directories of all nodes, but lacks those of " + plan.lost());
+        }
+        LogExtension zero = tail(plan, plan.finding(GroupId.METADATA)).extension();
+        return new RecoveryDecision(plan, List.of(), List.of(zero), List.of());
     }
 
     /// Whether a vShard could have two owners, or none, if the logs were not replayed.
@@ -256,6 +271,12 @@ final class RecoveryPlanner {
         entries.addAll(IssuedNumbers.skipping(view));
         entries.addAll(ClientRules.afterLoss(view));
         entries.addAll(TokenRules.afterLoss(view, survivors.nodes()));
+        String revived = RevivedUsers.of(view.settings());
+        // the limit of settings must not prevent a recovery
+        if (!revived.isEmpty()
+                && view.settings().size() + SETTINGS_ADDED_MAX <= ClusterSettings.COUNT_MAX) {
+            entries.add(new MetadataEntry.SetClusterSetting(RevivedUsers.SETTING, revived));
+        }
     }
 
     private void endOperations(List<MetadataEntry> entries) {

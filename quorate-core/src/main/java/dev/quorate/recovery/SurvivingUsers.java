@@ -4,6 +4,7 @@ import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataState;
+import dev.quorate.metadata.RevivedUsers;
 import dev.quorate.raft.Entry;
 import dev.quorate.types.GroupId;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// The users in the surviving metadata, named `admin:NAME` and `redis:NAME`. Group 0 may have lost
 /// their removal or a new password, so a recovery can revoke them before any node starts. Pure.
@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 /// @hidden
 public final class SurvivingUsers {
     /// Precedes the names of Redis users.
-    public static final String REDIS = "redis:";
+    public static final String REDIS = RevivedUsers.REDIS;
 
     /// The user that exists even if it is not stored.
     public static final String DEFAULT = REDIS + "default";
 
-    private static final String ADMIN = "admin:";
+    private static final String ADMIN = RevivedUsers.ADMIN;
 
     private final MetadataState metadata;
     private final SortedMap<String, String> stored = new TreeMap<>();
@@ -37,7 +37,7 @@ public final class SurvivingUsers {
         metadata.view()
                 .settings()
                 .forEach((setting, value) -> {
-                    String name = userOf(setting);
+                    String name = RevivedUsers.userOf(setting);
                     if (name != null && !value.isEmpty()) {
                         stored.put(name, value);
                     }
@@ -80,17 +80,38 @@ public final class SurvivingUsers {
     /// @throws RecoveryRefused if there is no such user
     public RecoveryDecision revoke(
             RecoveryDecision decision, Collection<String> names, String defaultRules) {
-        LogExtension zero = ofMetadata(decision);
-        List<Entry> entries = new ArrayList<>(zero.entries());
+        List<MetadataEntry> changes = new ArrayList<>();
         for (String name : new TreeSet<>(names)) {
             if (!name.equals(DEFAULT) && !stored.containsKey(name)) {
                 throw new RecoveryRefused(
                         "the surviving nodes have no user %s; their users are %s"
                                 .formatted(name, String.join(", ", names())));
             }
-            MetadataEntry change =
+            changes.add(
                     new MetadataEntry.SetClusterSetting(
-                            settingOf(name), name.equals(DEFAULT) ? defaultRules : "");
+                            settingOf(name), name.equals(DEFAULT) ? defaultRules : ""));
+        }
+        return extended(decision, changes);
+    }
+
+    /// The decision with a further entry by which the operator confirms the remaining users.
+    public RecoveryDecision confirm(RecoveryDecision decision) {
+        boolean isListed =
+                changes(ofMetadata(decision).entries()).stream()
+                        .anyMatch(change ->
+                                change instanceof MetadataEntry.SetClusterSetting setting
+                                        && setting.key().equals(RevivedUsers.SETTING));
+        return isListed
+                ? extended(
+                        decision,
+                        List.of(new MetadataEntry.SetClusterSetting(RevivedUsers.SETTING, "")))
+                : decision;
+    }
+
+    private RecoveryDecision extended(RecoveryDecision decision, List<MetadataEntry> changes) {
+        LogExtension zero = ofMetadata(decision);
+        List<Entry> entries = new ArrayList<>(zero.entries());
+        for (MetadataEntry change : changes) {
             Entry last = entries.getLast();
             entries.add(
                     new Entry(
@@ -121,7 +142,7 @@ public final class SurvivingUsers {
                 changes(extension.entries()).stream()
                         .map(change ->
                                 change instanceof MetadataEntry.SetClusterSetting setting
-                                        ? userOf(setting.key())
+                                        ? RevivedUsers.userOf(setting.key())
                                         : null)
                         .filter(Objects::nonNull)
                         .forEach(names::add);
@@ -148,15 +169,6 @@ public final class SurvivingUsers {
                                         : List.of(change))
                                 .stream())
                 .toList();
-    }
-
-    private static @Nullable String userOf(String setting) {
-        if (setting.startsWith(ClusterSettings.ADMIN_USER)) {
-            return ADMIN + setting.substring(ClusterSettings.ADMIN_USER.length());
-        }
-        return setting.startsWith(ClusterSettings.REDIS_USER)
-                ? REDIS + setting.substring(ClusterSettings.REDIS_USER.length())
-                : null;
     }
 
     private static String settingOf(String name) {

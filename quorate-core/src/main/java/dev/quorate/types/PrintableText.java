@@ -26,6 +26,11 @@ public final class PrintableText {
         return escape(IN_LINES, text);
     }
 
+    /// The text as one argument of a POSIX shell, for a command that a user may paste.
+    public static String shellWord(String text) {
+        return text.matches("[\\w./:@%+=,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
     private static String escape(Pattern unwanted, String text) {
         return unwanted.matcher(text)
                 .replaceAll(found ->

@@ -34,6 +34,7 @@ public final class StoreSimMain {
                         ArchiveScenario.values(),
                         QueryScenario.values(),
                         GrayScenario.values(),
+                        AccessScenario.values(),
                         EntityScenario.values(),
                         EffectScenario.values(),
                         MessageScenario.values(),

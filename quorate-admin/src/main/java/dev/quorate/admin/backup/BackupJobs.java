@@ -1,6 +1,7 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.RestoreState;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.StateRestore;
@@ -16,7 +17,6 @@ import dev.quorate.node.archive.BackupSchedule;
 import dev.quorate.node.archive.LocationClaim;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ClusterExport;
-import dev.quorate.node.objects.Keyring;
 import dev.quorate.node.objects.ObjectStore;
 import dev.quorate.node.objects.RequestRetries;
 import dev.quorate.node.objects.TargetAddress;
@@ -92,9 +92,9 @@ public final class BackupJobs implements AutoCloseable {
         return !last.isRunning();
     }
 
-    /// Begins a backup for the schedule or the archive, unless another job runs.
+    /// Begins a backup for the schedule or the archive, unless another job or a restore runs.
     synchronized void backupIfIdle(TargetAddress target, Duration spared) {
-        if (isIdle()) {
+        if (isIdle() && RestoreState.in(node.settings().all().now()) == null) {
             int keep = duties.keepIn(target);
             start("backup", target, () -> write(target, keep, spared));
         }
@@ -109,6 +109,16 @@ public final class BackupJobs implements AutoCloseable {
                 own.isOn() || !own.problem().isEmpty()
                         ? own
                         : ArchiveProgress.ofStandby(duties.scheduleProblem()));
+    }
+
+    /// See [BackupDriver#missingSchedule].
+    public String missingSchedule() {
+        return duties.missingSchedule();
+    }
+
+    /// The cluster's schedule; null for none.
+    public @Nullable BackupSchedule schedule() {
+        return duties.schedule();
     }
 
     /// Starts to write a backup.
@@ -173,19 +183,25 @@ public final class BackupJobs implements AutoCloseable {
                             isArchived,
                             _ -> counters.requireWanted());
             noteSuccess();
-            return written.sentence() + remarks(target, catalog.keys(), deleted);
+            return written.sentence() + remarks(target, catalog, deleted);
         } finally {
             Files.deleteIfExists(writing);
         }
     }
 
-    private String remarks(TargetAddress target, Keyring keys, String deleted) {
+    private String remarks(TargetAddress target, BackupCatalog catalog, String deleted)
+            throws IOException {
+        String key = catalog.keys().id();
+        String remarks = (key.isEmpty() ? "" : " It is encrypted with key " + key + ".") + deleted;
         BackupSchedule schedule = duties.schedule();
-        return (keys.id().isEmpty() ? "" : " It is encrypted with key " + keys.id() + ".")
-                + deleted
-                + (schedule == null || !schedule.target().equals(target)
-                        ? ""
-                        : " The cluster repeats it on its schedule.");
+        if (schedule == null || !schedule.target().equals(target)) {
+            return remarks;
+        }
+        return remarks
+                + (schedule.isOffered(catalog.root())
+                        ? " The cluster repeats it on its schedule."
+                        : " Warning: the schedule was set for another directory with this path, and does not use this one: to change that, run `%s`."
+                                .formatted(schedule.command()));
     }
 
     private void noteSuccess() {

@@ -89,6 +89,11 @@ final class ClusterDuties implements AutoCloseable {
         return backups.problem();
     }
 
+    /// See [BackupDriver#missingSchedule].
+    String missingSchedule() {
+        return backups.missingSchedule();
+    }
+
     /// How many backups remain in a location after one that the cluster takes; 0 for all.
     int keepIn(TargetAddress target) {
         BackupSchedule schedule = schedule();

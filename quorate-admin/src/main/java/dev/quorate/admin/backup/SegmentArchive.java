@@ -143,7 +143,7 @@ final class SegmentArchive implements RunningArchive {
 
     @Override
     public String start() throws IOException {
-        return host.open(plan.target()).segments().position(plan.id());
+        return host.open(plan.target()).segments().position(plan.id(), host, ArchiveTiming.DEFAULT);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.quorate.admin.files;
 
+import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -27,6 +29,24 @@ public final class FileErrors {
                             .formatted(path.getInput(), path.getReason());
             default -> null;
         };
+    }
+
+    /// For a file in the directory of a node that belongs to this process's user: the command that
+    /// returns the file to that user, after a space. Otherwise empty.
+    public static String ownerRemedy(Path file) {
+        String user = System.getProperty("user.name");
+        for (Path at = file.toAbsolutePath(); at != null; at = at.getParent()) {
+            try {
+                if (Files.getOwner(at).getName().equals(user)
+                        && Files.exists(at.resolve(QuorateConfig.FILE))) {
+                    return " If the node was started as another user, run as root: chown -R %s %s"
+                            .formatted(user, PrintableText.shellWord(at.toString()));
+                }
+            } catch (IOException | UnsupportedOperationException _) {
+                // the directory above may be readable
+            }
+        }
+        return "";
     }
 
     private static String cause(FileSystemException failure) {

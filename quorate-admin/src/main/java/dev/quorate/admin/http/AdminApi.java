@@ -493,6 +493,32 @@ public final class AdminApi {
             post("/v1/users/{name}/remove", ADMIN, Done.class, "Removes a user")
                     .with(Trait.GIVES_ACCESS);
 
+    public static final AdminRoute<AdminRequests.RedisUserName, Done> REDIS_USER_REMOVE =
+            post(
+                            "/v1/redis-users/remove",
+                            ADMIN,
+                            AdminRequests.RedisUserName.class,
+                            Done.class,
+                            "Removes a Redis user")
+                    .with(Trait.GIVES_ACCESS);
+    public static final AdminRoute<AdminRequests.DefaultUserReset, UsersService.ResetUser>
+            DEFAULT_USER_RESET =
+                    post(
+                                    "/v1/redis-users/reset-default",
+                                    ADMIN,
+                                    AdminRequests.DefaultUserReset.class,
+                                    UsersService.ResetUser.class,
+                                    "Enables the Redis user default, with the password of"
+                                            + " redis.password-file or a new one")
+                            .with(Trait.GIVES_ACCESS);
+    public static final AdminRoute<NoFields, Done> USERS_CONFIRM =
+            post(
+                            "/v1/users/confirm",
+                            ADMIN,
+                            Done.class,
+                            "Confirms the users that a recovery has kept")
+                    .with(Trait.GIVES_ACCESS);
+
     public static final AdminRoute<NoFields, SecurityDocument> SECURITY =
             get(
                             "/v1/security",

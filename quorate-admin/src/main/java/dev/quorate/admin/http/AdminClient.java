@@ -2,12 +2,15 @@ package dev.quorate.admin.http;
 
 import dev.quorate.admin.http.AdminRequests.NoFields;
 import dev.quorate.admin.http.SecurityDocument.Problem;
+import dev.quorate.node.directory.NodeDirectory;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Client for the admin interfaces of nodes. Thread-safe.
@@ -18,6 +21,9 @@ public final class AdminClient implements AutoCloseable {
 
     private final AdminHttp http;
     private final Duration timeout;
+
+    /// The directories whose own nodes have answered.
+    private final Set<Path> verified = ConcurrentHashMap.newKeySet();
 
     /// Opens a client that waits for changes to be finished.
     public AdminClient() {
@@ -37,11 +43,22 @@ public final class AdminClient implements AutoCloseable {
     /// @param certificate the file of the certificate that the node must present; null to verify it
     ///   by its CA
     /// @param node the node that is to answer, over its link; null for the one at `url`
+    /// @param directory of the node at `url`, so that no other one gets a request; null if unknown
     public record AdminEndpoint(
             String url,
             @Nullable AdminToken token,
             @Nullable Path certificate,
-            @Nullable Long node) {
+            @Nullable Long node,
+            @Nullable Path directory) {
+        /// An interface of whichever node has this address.
+        public AdminEndpoint(
+                String url,
+                @Nullable AdminToken token,
+                @Nullable Path certificate,
+                @Nullable Long node) {
+            this(url, token, certificate, node, null);
+        }
+
         /// An interface without TLS, or with a certificate of a trusted CA.
         public AdminEndpoint(String url, @Nullable AdminToken token) {
             this(url, token, null);
@@ -54,7 +71,7 @@ public final class AdminClient implements AutoCloseable {
 
         /// Another node of the cluster, reached through this address.
         public AdminEndpoint to(long other) {
-            return new AdminEndpoint(url, token, certificate, other);
+            return new AdminEndpoint(url, token, certificate, other, directory);
         }
 
         private URI uri(String path) {
@@ -141,8 +158,9 @@ public final class AdminClient implements AutoCloseable {
         http.close();
     }
 
-    private <Q> HttpRequest.Builder request(
-            AdminEndpoint endpoint, AdminRoute<Q, ?> route, Q body) {
+    private <Q> HttpRequest.Builder request(AdminEndpoint endpoint, AdminRoute<Q, ?> route, Q body)
+            throws IOException {
+        requireOwnNode(endpoint, route);
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(endpoint.uri(route.path())).timeout(timeout);
         if (route.method().equals("POST")) {
@@ -153,6 +171,34 @@ public final class AdminClient implements AutoCloseable {
         }
         AdminToken token = endpoint.token();
         return token == null ? request : request.header("Authorization", token.header());
+    }
+
+    /// Another node may have the port of one that is stopped.
+    private void requireOwnNode(AdminEndpoint endpoint, AdminRoute<?, ?> route) throws IOException {
+        Path directory = endpoint.directory();
+        if (directory == null || verified.contains(directory)) {
+            return;
+        }
+        NodeReport found;
+        try {
+            found =
+                    call(
+                            new AdminEndpoint(
+                                    endpoint.url(), endpoint.token(), endpoint.certificate()),
+                            AdminApi.STATUS);
+        } catch (Refused withoutCredential) {
+            if (route.has(AdminRoute.Trait.OPEN)) {
+                return;
+            }
+            throw withoutCredential;
+        }
+        String why = new NodeDirectory(directory).whyOther(found.clusterId(), found.nodeId());
+        if (!why.isEmpty()) {
+            throw new IOException(
+                    "%s is node %d of cluster %s, but %s: start that node, or correct its admin address"
+                            .formatted(endpoint.url(), found.nodeId(), found.clusterId(), why));
+        }
+        verified.add(directory);
     }
 
     private String answer(HttpRequest request, AdminEndpoint endpoint) throws IOException {

@@ -38,6 +38,14 @@ public final class AdminRequests {
     /// Body of the routes that need none.
     public record NoFields() {}
 
+    /// Body of [AdminApi#REDIS_USER_REMOVE].
+    public record RedisUserName(
+            @Doc(value = "as in ACL USERS", required = true) @Nullable String name) {}
+
+    /// Body of [AdminApi#DEFAULT_USER_RESET].
+    public record DefaultUserReset(
+            @Doc("otherwise the user gets all rights") @Nullable Boolean keepRights) {}
+
     /// Body of [AdminApi#NODE_LABEL].
     public record NodeLabels(
             @Doc(value = "such as zone; an empty value removes the label", required = true)

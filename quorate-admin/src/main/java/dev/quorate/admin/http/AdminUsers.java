@@ -1,6 +1,7 @@
 package dev.quorate.admin.http;
 
 import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.metadata.RevivedUsers;
 import dev.quorate.types.Checksums;
 import java.nio.charset.StandardCharsets;
 import java.security.Principal;
@@ -73,6 +74,21 @@ public final class AdminUsers {
     /// All users by name.
     public List<User> all() {
         return stored().stream().map(Stored::shown).toList();
+    }
+
+    /// The Redis users that have stored rules.
+    List<String> redisUsers() {
+        return store.all().entrySet().stream()
+                .filter(one ->
+                        one.getKey().startsWith(ClusterSettings.REDIS_USER)
+                                && !one.getValue().isEmpty())
+                .map(one -> one.getKey().substring(ClusterSettings.REDIS_USER.length()))
+                .toList();
+    }
+
+    /// See [RevivedUsers#in].
+    List<String> unconfirmed() {
+        return RevivedUsers.in(store.all());
     }
 
     private List<Stored> stored() {

@@ -5,12 +5,16 @@ import dev.quorate.admin.backup.RestorePoint;
 import dev.quorate.admin.http.AdminRequests.BackupTarget;
 import dev.quorate.admin.http.AdminRequests.RestoreSource;
 import dev.quorate.admin.http.SecurityDocument.Done;
+import dev.quorate.node.archive.BackupSchedule;
 import dev.quorate.node.objects.TargetAddress;
 import java.io.IOException;
 import java.time.Duration;
 
 /// Backups over HTTP. They are written and read by the node, on its own machine.
 public final class BackupsService implements HttpService {
+    /// Begins the part of a reply that a command shows while the job runs.
+    public static final String WARNING = "Warning:";
+
     private final BackupJobs jobs;
 
     public BackupsService(BackupJobs jobs) {
@@ -40,10 +44,17 @@ public final class BackupsService implements HttpService {
     private Done take(BackupTarget body, Backup backup) throws IOException {
         int keep = body.kept();
         Duration interval = body.interval();
+        BackupSchedule before = jobs.schedule();
         if (interval != null) {
             jobs.schedule(body.address(), interval, keep);
         }
-        return start(body.address(), directory -> backup.start(directory, keep), "backup");
+        Done begun = start(body.address(), directory -> backup.start(directory, keep), "backup");
+        BackupSchedule now = jobs.schedule();
+        return before == null || now == null || before.command().equals(now.command())
+                ? begun
+                : new Done(
+                        "%s %s a cluster has one schedule, so this one replaces `%s`."
+                                .formatted(begun.done(), WARNING, before.command()));
     }
 
     private Done restore(RestoreSource body) throws IOException {

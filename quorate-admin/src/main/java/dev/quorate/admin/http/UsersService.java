@@ -4,6 +4,7 @@ import dev.quorate.admin.http.AdminRequests.UserDetails;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The users of the admin interfaces over HTTP.
 public final class UsersService implements HttpService {
@@ -14,7 +15,24 @@ public final class UsersService implements HttpService {
     }
 
     /// The document at `/v1/users`.
-    public record UsersDocument(List<AdminUsers.User> users) {}
+    ///
+    /// @param redisUsers the names of those that were added or changed; null from older releases
+    /// @param unconfirmed the users whose revocation a recovery may have lost, as `admin:NAME` and
+    ///   `redis:NAME`; null from older releases
+    public record UsersDocument(
+            List<AdminUsers.User> users,
+            @Nullable List<String> redisUsers,
+            @Nullable List<String> unconfirmed) {
+        /// A document with only the users of the admin interfaces.
+        public UsersDocument(List<AdminUsers.User> users) {
+            this(users, List.of(), List.of());
+        }
+    }
+
+    /// The Redis user `default` after its reset.
+    ///
+    /// @param password cannot be shown again; empty if it is that of `redis.password-file`
+    public record ResetUser(String password) {}
 
     /// A new user.
     ///
@@ -24,7 +42,9 @@ public final class UsersService implements HttpService {
 
     @Override
     public void routing(HttpRules rules) {
-        AdminApi.USERS.serve(rules, () -> new UsersDocument(users.all()));
+        AdminApi.USERS.serve(
+                rules,
+                () -> new UsersDocument(users.all(), users.redisUsers(), users.unconfirmed()));
         AdminApi.USER_ADD.serve(rules, (_, body) -> add(body));
         AdminApi.USER_REMOVE.serve(rules, (request, _) -> remove(request.variable("name")));
     }

@@ -101,7 +101,11 @@ final class AdminOptions {
                     Path where = node.directory();
                     return new DebugBundle.Source(
                             new AdminEndpoint(
-                                    node.admin(), tokenIn(where, token), node.certificate()),
+                                    node.admin(),
+                                    tokenIn(where, token),
+                                    node.certificate(),
+                                    /* node= */ null,
+                                    where),
                             where);
                 })
                 .toList();

@@ -8,6 +8,7 @@ import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.admin.http.AdminRequests.BackupTarget;
 import dev.quorate.admin.http.AdminRequests.NoFields;
 import dev.quorate.admin.http.AdminRoute;
+import dev.quorate.admin.http.BackupsService;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.ProgressBar;
@@ -166,7 +167,11 @@ public final class BackupCommand implements Callable<Integer> {
     static <Q> int run(AdminOptions options, AdminRoute<Q, Done> route, Q body, String path) {
         AdminEndpoint node =
                 options.first((client, endpoint) -> {
-                    client.call(endpoint, route, body);
+                    String begun = client.call(endpoint, route, body).done();
+                    int warning = begun.indexOf(". " + BackupsService.WARNING);
+                    if (warning >= 0) {
+                        options.errors().println(begun.substring(warning + 2));
+                    }
                     return endpoint;
                 });
         try (AdminClient client = new AdminClient()) {

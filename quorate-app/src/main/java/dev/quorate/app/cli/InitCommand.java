@@ -86,9 +86,9 @@ public final class InitCommand implements Callable<Integer> {
             names = "--replication-factor",
             paramLabel = "N",
             description =
-                    "Replicas of each group (default: 3, or the number of nodes if that is less)."
+                    "Replicas of each group (default: 3)."
                             + " With more replicas than nodes, the groups grow when nodes join.")
-    private @Nullable Integer replicationFactor;
+    private int replicationFactor = ReplicationFactor.FAULT_TOLERANT;
 
     @Option(
             names = "--engine",
@@ -142,16 +142,13 @@ public final class InitCommand implements Callable<Integer> {
                                     : UserText.decode(
                                             Files.readAllBytes(requests.get(founders.size())))));
         }
-        int replicas =
-                replicationFactor == null
-                        ? Math.min(ReplicationFactor.FAULT_TOLERANT, founders.size())
-                        : replicationFactor;
         Path ca = authority == null ? root.resolve("ca") : authority;
         if (authority != null && !Files.exists(ca.resolve("ca.key"))) {
             throw new CommandFailure("No cluster was created: missing " + ca.resolve("ca.key"));
         }
         try {
-            ClusterId cluster = Founders.prepare(new Founders.Plan(founders, groups, replicas, ca));
+            ClusterId cluster =
+                    Founders.prepare(new Founders.Plan(founders, groups, replicationFactor, ca));
             explain(cluster, founders);
             return 0;
         } catch (IllegalArgumentException | ConfigRefused | StartRefused e) {
@@ -190,10 +187,10 @@ public final class InitCommand implements Callable<Integer> {
         for (Founders.Founder founder : founders) {
             out.println("  quorate start --dir " + founder.directory());
         }
-        if (replicationFactor == null && founders.size() < ReplicationFactor.FAULT_TOLERANT) {
+        if (founders.size() < ReplicationFactor.FAULT_TOLERANT) {
             out.println(
-                    "Warning: the replication factor is %d and stays so when nodes join, so no node may fail. If this cluster is to grow, prepare it with --replication-factor %d, or raise it later with `quorate groups replicas`."
-                            .formatted(founders.size(), ReplicationFactor.FAULT_TOLERANT));
+                    "Warning: no node may fail until there are three, with a replica of each"
+                            + " group.");
         }
         out.flush();
     }

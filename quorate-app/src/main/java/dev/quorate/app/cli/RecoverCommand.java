@@ -14,6 +14,7 @@ import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.recovery.ClusterRecovery;
 import dev.quorate.node.recovery.StoppedMachines;
 import dev.quorate.storage.Disk.StorageFailure;
+import dev.quorate.types.NodeId;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -121,12 +122,20 @@ public final class RecoverCommand implements Callable<Integer> {
 
     private void run(ClusterRecovery recovery) throws IOException {
         RecoveryDocument document = RecoveryDocument.of(recovery);
-        if (revocation.isGiven() && !document.needed() && !recovery.isBegun()) {
+        boolean isIntact = !document.needed() && !recovery.isBegun();
+        if (isIntact && revocation.namesOnlyDefault()) {
+            resetDefaultUser(recovery);
+            return;
+        }
+        if (revocation.isGiven() && isIntact) {
             throw new CommandFailure(
                     "Nothing is to be recovered, so this run revokes no user. If an earlier"
                         + " recovery kept too many and no node has started since, replace each"
                         + " directory by its copy before-recovery-*, and recover again. Otherwise"
-                        + " use `quorate user remove` and `ACL DELUSER`.");
+                        + " use `quorate user remove`.");
+        }
+        if (document.needed()) {
+            requireLost(recovery);
         }
         PrintWriter out = spec.commandLine().getOut();
         boolean isJson = format == JournalCommand.Format.JSON;
@@ -172,6 +181,33 @@ public final class RecoverCommand implements Callable<Integer> {
             print(isJson, "Every group can elect a leader: start the nodes.");
         }
         out.flush();
+    }
+
+    /// For nodes without an admin interface, where `quorate user reset-default` does not work.
+    private void resetDefaultUser(ClusterRecovery recovery) throws IOException {
+        boolean isJson = format == JournalCommand.Format.JSON;
+        if (!apply) {
+            revocation.preview(recovery).forEach(line -> print(isJson, line));
+            print(isJson, "Nothing was changed. To reset that user, add --apply.");
+            return;
+        }
+        UserRevocation.Decided decided =
+                revocation.decide(recovery, /* mayLackMetadata= */ false, confirmation);
+        confirmation.require("Reset the Redis user default?");
+        decided.lines().forEach(line -> print(isJson, line));
+        List<Path> copies = decided.recovery().apply(System.currentTimeMillis());
+        print(isJson, "No data was lost: start the nodes.");
+        copies.forEach(copy -> print(isJson, "The state before is in " + copy + "."));
+    }
+
+    /// A recovery beside running nodes would make two clusters of one.
+    private static void requireLost(ClusterRecovery recovery) {
+        List<Long> running = recovery.lostButAnswering().stream().map(NodeId::value).toList();
+        if (!running.isEmpty()) {
+            throw new CommandFailure(
+                    "Nothing was changed: these nodes are not lost, but answer: %s. If they are a majority, nothing is to be recovered: start this node, or replace it. Otherwise stop them, and add their directories with --dir."
+                            .formatted(numbers(running)));
+        }
     }
 
     private void warnOfLostRevocations(ClusterRecovery recovery, boolean isJson) {

@@ -33,7 +33,8 @@ final class UserRevocation {
     static final String UNDECIDED =
             "Warning: all users were kept, because --revoke-users is missing. That is deprecated."
                     + " If a user was removed or changed recently, start no node: replace each"
-                    + " directory by its copy, and recover again with this option.";
+                    + " directory by its copy, and recover again with this option. `quorate health`"
+                    + " lists the users until `quorate user confirm`.";
 
     /// A recovery with its revocations.
     ///
@@ -54,6 +55,11 @@ final class UserRevocation {
 
     boolean isGiven() {
         return !given.isEmpty();
+    }
+
+    /// Whether the option asks only for a new password of the Redis user `default`.
+    boolean namesOnlyDefault() {
+        return given.equals(List.of(SurvivingUsers.DEFAULT));
     }
 
     /// Whether the option is missing although a revoked credential may have survived.
@@ -90,8 +96,8 @@ final class UserRevocation {
                             .toList();
         }
         NavigableSet<String> names = names(users, answers);
-        if (names.isEmpty()) {
-            return new Decided(recovery, List.of(), isMissing && answers.isEmpty());
+        if (answers.isEmpty()) {
+            return new Decided(recovery, List.of(), isMissing);
         }
         byte[] random = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(random);

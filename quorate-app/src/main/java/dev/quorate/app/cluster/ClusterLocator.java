@@ -4,6 +4,7 @@ import dev.quorate.admin.http.AdminTlsFiles;
 import dev.quorate.admin.http.TlsFilesRefused;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.storage.files.DurableFiles.Readers;
 import dev.quorate.types.Bytes;
@@ -25,10 +26,6 @@ import org.jspecify.annotations.Nullable;
 public record ClusterLocator(List<Node> nodes) {
     /// Default directory of `quorate dev`.
     public static final Path DEFAULT_DIRECTORY = Path.of(".quorate", "dev");
-
-    /// The admin address of a node's last start, and the file of its certificate, each in a line. A
-    /// copy of the certificate follows: the node presents it even after that file is replaced.
-    private static final String RECORD = "node.admin";
 
     /// One node.
     ///
@@ -82,11 +79,12 @@ public record ClusterLocator(List<Node> nodes) {
     ///
     /// @return null if the directory does not contain a node
     public static @Nullable Node node(Path directory) {
-        if (!Files.exists(directory.resolve(QuorateConfig.FILE))) {
-            return null;
-        }
         Node recorded = recorded(directory);
-        if (recorded != null && PidFile.process(directory).isPresent()) {
+        if (!Files.exists(directory.resolve(QuorateConfig.FILE))) {
+            return recorded; // an embedded node may have all its settings in its program
+        }
+        boolean isEmbedded = !Files.exists(directory.resolve("node.lock"));
+        if (recorded != null && (isEmbedded || PidFile.process(directory).isPresent())) {
             return recorded;
         }
         Node configured = configured(directory);
@@ -100,7 +98,8 @@ public record ClusterLocator(List<Node> nodes) {
     }
 
     /// Records the admin address of the node that this process starts. Its settings may come from
-    /// variables that commands do not have.
+    /// variables that commands do not have. The lines have the address, the file of the
+    /// certificate, and a copy of that: the node presents it even after the file is replaced.
     public static void recordOwn(Path directory) throws IOException {
         Node own;
         try {
@@ -109,13 +108,13 @@ public record ClusterLocator(List<Node> nodes) {
             return; // the start reports invalid settings
         }
         if (own == null) {
-            Files.deleteIfExists(directory.resolve(RECORD));
+            Files.deleteIfExists(new NodeDirectory(directory).adminAddress());
         } else {
             Path file = own.certificate();
             String certificate =
                     file == null ? "" : directory.relativize(file) + "\n" + copyOf(file);
             DurableFiles.replace(
-                    directory.resolve(RECORD),
+                    new NodeDirectory(directory).adminAddress(),
                     Bytes.utf8(own.admin() + "\n" + certificate),
                     Readers.ALL);
         }
@@ -131,7 +130,7 @@ public record ClusterLocator(List<Node> nodes) {
 
     private static @Nullable Node recorded(Path directory) {
         try {
-            List<String> lines = Files.readAllLines(directory.resolve(RECORD));
+            List<String> lines = Files.readAllLines(new NodeDirectory(directory).adminAddress());
             return lines.isEmpty()
                     ? null
                     : new Node(
@@ -140,7 +139,7 @@ public record ClusterLocator(List<Node> nodes) {
                             switch (lines.size()) {
                                 case 1 -> null;
                                 case 2 -> directory.resolve(lines.get(1));
-                                default -> directory.resolve(RECORD);
+                                default -> new NodeDirectory(directory).adminAddress();
                             });
         } catch (IOException _) {
             return null;

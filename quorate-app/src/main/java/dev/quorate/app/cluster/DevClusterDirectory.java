@@ -74,9 +74,7 @@ public final class DevClusterDirectory {
                             settings(options, engine, node)));
         }
         ClusterId cluster =
-                Founders.prepare(
-                        new Founders.Plan(
-                                founders, groups, Math.min(REPLICAS, count), home.resolve("ca")));
+                Founders.prepare(new Founders.Plan(founders, groups, REPLICAS, home.resolve("ca")));
         DevLayout layout = new DevLayout(cluster.toString(), groups, engine, nodes);
         layout.write(home);
         return layout;

@@ -73,6 +73,7 @@ public record RecoveryDocument(
     /// @param index index of that entry
     /// @param certainIndex all entries up to this one are certainly there
     /// @param certainUntil log time of that entry; null if unknown
+    /// @param lastWritten log time of the last entry, which may not be committed; null for none
     public record Group(
             long id,
             String state,
@@ -80,7 +81,8 @@ public record RecoveryDocument(
             long term,
             long index,
             long certainIndex,
-            @Nullable String certainUntil) {}
+            @Nullable String certainUntil,
+            @Nullable String lastWritten) {}
 
     public static RecoveryDocument of(ClusterRecovery recovery) {
         List<Group> groups = new ArrayList<>();
@@ -95,7 +97,8 @@ public record RecoveryDocument(
                             best == null ? 0 : best.last().term(),
                             best == null ? 0 : best.last().index(),
                             finding.certainIndex(),
-                            time(micros)));
+                            time(micros),
+                            best == null ? null : time(best.stored().log().lastStampMicros())));
         }
         RecoveryDecision decision = recovery.decision();
         return new RecoveryDocument(
@@ -217,7 +220,9 @@ public record RecoveryDocument(
             case "available", "whole" -> "nothing";
             case "incomplete" ->
                     group.certainUntil() == null
-                            ? "writes after entry " + group.certainIndex()
+                            ? "writes near or after "
+                                    + Objects.requireNonNullElse(
+                                            group.lastWritten(), "the founding")
                             : "writes after " + group.certainUntil();
             default -> "everything";
         };

@@ -179,7 +179,7 @@ final class SimArchiveHost implements ArchiveHost {
         try (BackupDrafts.Draft draft = drafts.begin()) {
             int version = process.node.version();
             BackupFiles files = new BackupFiles(draft, run.keys, version);
-            String position = catalog.segments().position(archiveId);
+            String position = catalog.segments().position(archiveId, this, run.timing);
             try (ClusterExport.Cut cut = SimArchive.export(process).cut()) {
                 if (isOfClone) {
                     markOtherCut(files);

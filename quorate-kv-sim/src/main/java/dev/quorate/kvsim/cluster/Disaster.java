@@ -13,6 +13,7 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
+import dev.quorate.metadata.RevivedUsers;
 import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.node.recovery.RecoveryWriter;
@@ -112,7 +113,7 @@ public final class Disaster implements Survivors {
             cluster.propose(
                     program.random.pick(all),
                     new JoinTokenTransition.Register(TOKEN, Long.MAX_VALUE));
-            setUsers(USERS, "old");
+            setUsers(USERS, "on #old");
             cluster.simulation().run(Duration.ofMillis(300));
         }
         GroupId missed = new GroupId(program.random.nextInt(cluster.config().groups() + 1));
@@ -222,6 +223,7 @@ public final class Disaster implements Survivors {
             throw cluster.unsafe("after the recovery a withdrawn join token is valid again");
         }
         requireRevoked(users);
+        confirmUsers(decision, users);
         requireMarked(decision, lineage);
         program.count("recoveries");
         if (decision.vshards().stream().anyMatch(found -> found.copiedFrom() != null)) {
@@ -247,6 +249,23 @@ public final class Disaster implements Survivors {
         String kept = before.stored(USERS.getFirst().getKey());
         if (usesCredentials && !found.equals(List.of(kept, "", "", "new"))) {
             throw cluster.unsafe("after a recovery that revokes users they are " + found);
+        }
+    }
+
+    /// A user that was not revoked is listed if group 0 may lack entries (rule U6).
+    private void confirmUsers(RecoveryDecision decision, SurvivingUsers before) {
+        String kept = USERS.getFirst().getKey();
+        boolean mayBeRevived =
+                !decision.plan().finding(GroupId.METADATA).isComplete()
+                        && !before.stored(kept).isEmpty();
+        List<String> listed = RevivedUsers.in(Objects.requireNonNull(cluster.view()).settings());
+        if (!listed.equals(mayBeRevived ? List.of(kept) : List.of())) {
+            throw cluster.unsafe("after the recovery the unconfirmed users are " + listed);
+        }
+        if (mayBeRevived) {
+            cluster.propose(
+                    survivors.getFirst(),
+                    new MetadataEntry.SetClusterSetting(RevivedUsers.SETTING, ""));
         }
     }
 

@@ -1,12 +1,14 @@
 package dev.quorate.listener.client;
 
 import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.metadata.Credentials;
 import dev.quorate.node.coordination.SharedSettings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /// The users in the settings of the cluster. Thread-safe.
 final class ClusterUsers implements UserStore {
@@ -15,8 +17,11 @@ final class ClusterUsers implements UserStore {
 
     private final SharedSettings settings;
     private final UserConfirmations confirmations;
+    private final BooleanSupplier isPublished;
 
-    ClusterUsers(SharedSettings settings, UserStore.Unconfirmed policy) {
+    ClusterUsers(
+            SharedSettings settings, UserStore.Unconfirmed policy, BooleanSupplier isPublished) {
+        this.isPublished = isPublished;
         this.settings = settings;
         confirmations =
                 new UserConfirmations(
@@ -77,7 +82,12 @@ final class ClusterUsers implements UserStore {
 
     @Override
     public String sharedPasswordHash() {
-        return SharedPassword.hashIn(settings);
+        return new Credentials(settings.all().now()).publishedHash();
+    }
+
+    @Override
+    public boolean isPasswordPublished() {
+        return isPublished.getAsBoolean();
     }
 
     @Override

@@ -144,7 +144,7 @@ public final class ListenerOptions {
         return with(copy -> copy.order = wanted);
     }
 
-    /// Copy whose user `default` needs a password, until `ACL SETUSER` changes that user.
+    /// Copy whose user `default` needs a password, until `ACL SETUSER` replaces it.
     public ListenerOptions withPassword(Bytes secret) {
         return with(copy -> copy.password = secret);
     }

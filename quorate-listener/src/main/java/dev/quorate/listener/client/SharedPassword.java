@@ -1,134 +1,136 @@
 package dev.quorate.listener.client;
 
-import dev.quorate.listener.request.AccessRules;
+import dev.quorate.api.Outcome;
+import dev.quorate.api.ReadLevel;
+import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.metadata.Credentials;
+import dev.quorate.metadata.MetadataCodec;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.ObserverRights;
+import dev.quorate.node.Cluster;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.RejectedException;
-import dev.quorate.node.UnknownException;
+import dev.quorate.node.ReplicatedGroup;
+import dev.quorate.node.Scheduler;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.types.Bytes;
-import java.util.List;
+import dev.quorate.types.NodeId;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Publishes the hash of a node's `redis.password-file` in group 0, where nodes without that
-/// setting find it. Otherwise one forgotten setting would open the whole cluster. Thread-safe.
-///
-/// The value lists the nodes with such a file, as in `n1,n3 HASH`. It is removed only when the last
-/// of them starts without one, so that no node is open meanwhile. The file of an observer applies
-/// only to that node.
+/// setting find it. Otherwise one forgotten setting would open the whole cluster. [Credentials]
+/// decides what is written. The file of an observer applies only to that node. Thread-safe.
 public final class SharedPassword {
     private static final Logger LOG = LoggerFactory.getLogger(SharedPassword.class);
-    private static final String SETTING = ClusterSettings.REDIS_PASSWORD;
-    private static final long RETRY_NANOS = 1_000_000_000;
+    private static final Duration REQUEST = Duration.ofSeconds(3);
+    private static final long RETRY_NANOS = 200_000_000;
 
-    private final Quorate node;
-    private final SharedSettings settings;
-    private final String self;
+    private final NodeId self;
     private final String hash;
-    private final ReentrantLock writing = new ReentrantLock();
-    private boolean hasWritten;
+    private final ReplicatedGroup zero;
+    private final Supplier<MetadataView> views;
+    private final Scheduler scheduler;
 
-    private SharedPassword(Quorate node, Bytes password) {
-        this.node = node;
-        settings = node.settings();
-        self = node.view().self().toString();
-        hash = password.isEmpty() ? "" : hashOf(password);
-    }
+    /// Calls of [#update] that no run has covered yet.
+    private final AtomicInteger updates = new AtomicInteger();
 
-    private static String hashOf(Bytes password) {
-        return AccessRules.NOTHING.withPassword(password).passwords().getFirst();
+    /// An index at which group 0 had this node's file; -1 before that.
+    private volatile long publishedIndex = -1;
+
+    private volatile boolean isStopped;
+
+    /// @param password empty for none
+    /// @param zero group 0
+    public SharedPassword(
+            Cluster node, ReplicatedGroup zero, Supplier<MetadataView> views, Bytes password) {
+        this.zero = zero;
+        this.views = views;
+        self = node.view().self();
+        scheduler = node.scheduler();
+        hash = password.isEmpty() ? "" : Credentials.hashOf(password);
     }
 
     /// Compares a node's password with the published one, in words that reveal neither; empty if
-    /// one is missing, or if `ACL SETUSER` has replaced both.
+    /// one is missing, or the published one is not in force.
     public static Optional<String> standingOf(Bytes password, SharedSettings settings) {
-        String shared = hashIn(settings);
-        return password.isEmpty()
-                        || shared.isEmpty()
-                        || !settings.get(UserStore.PREFIX + Users.DEFAULT).isEmpty()
-                ? Optional.empty()
-                : Optional.of(shared.equals(hashOf(password)) ? "the one read last" : "another");
-    }
-
-    /// Keeps the setting current in the background, until the node ends.
-    ///
-    /// @param password empty for none
-    public static void publish(Quorate node, Bytes password) {
-        SharedPassword shared = new SharedPassword(node, password);
-        var _ = shared.settings.listen(SETTING, (_, _) -> shared.updateLater());
-        shared.updateLater();
-    }
-
-    /// The published hash; empty for none.
-    static String hashIn(SharedSettings settings) {
-        return hashIn(settings.get(SETTING));
-    }
-
-    private static String hashIn(String value) {
-        return value.substring(value.indexOf(' ') + 1);
-    }
-
-    private static List<String> holdersIn(String value) {
-        int end = value.indexOf(' ');
-        return end < 0 ? List.of() : List.of(value.substring(0, end).split(",", -1));
-    }
-
-    /// The value after a node's start. Pure. Only a node with a password drops former members, so
-    /// replacing all nodes does not open the cluster.
-    ///
-    /// @param hash of the node's password; empty for none
-    static String next(String value, String self, String hash, List<String> members) {
-        Set<String> holders = new TreeSet<>(holdersIn(value));
-        if (!hash.isEmpty()) {
-            holders.retainAll(members);
-            holders.add(self);
-            return String.join(",", holders) + " " + hash;
+        Credentials credentials = new Credentials(settings.all().now());
+        if (password.isEmpty() || credentials.standing() != Credentials.Standing.IN_FORCE) {
+            return Optional.empty();
         }
-        if (!holders.remove(self)) {
-            return value;
+        boolean isSame = credentials.publishedHash().equals(Credentials.hashOf(password));
+        return Optional.of(isSame ? "the one read last" : "another");
+    }
+
+    /// Keeps the published password current in the background, until the node ends.
+    public void follow(Quorate node) {
+        var _ = node.ended().whenComplete((_, _) -> isStopped = true);
+        var _ = node.settings().listen(ClusterSettings.REDIS_PASSWORD, (_, _) -> update());
+        update();
+    }
+
+    /// Whether this node has applied the publication of its file.
+    public boolean isPublished() {
+        long index = publishedIndex;
+        return index >= 0 && views.get().index() >= index;
+    }
+
+    /// Publishes in the background, unless that is done. Called at the start, and after each change
+    /// of the published value.
+    public void update() {
+        if (updates.getAndIncrement() == 0) {
+            scheduler.spawn(this::run);
         }
-        return holders.isEmpty() ? "" : String.join(",", holders) + " " + hashIn(value);
     }
 
-    private void updateLater() {
-        Thread.ofVirtual()
-                .name("quorate-password")
-                .start(() -> {
-                    while (!node.ended().isDone() && !update()) {
-                        LockSupport.parkNanos(RETRY_NANOS);
-                    }
-                });
+    private void run() {
+        int covered;
+        do {
+            covered = updates.get();
+            while (!isStopped && !publish()) {
+                scheduler.sleep(RETRY_NANOS);
+            }
+        } while (!updates.compareAndSet(covered, 0));
     }
 
-    private boolean update() {
-        if (ObserverRights.isObserver(node.metadata().view(), node.view().self())) {
+    /// @return false if it must be repeated
+    private boolean publish() {
+        if ((publishedIndex >= 0 || hash.isEmpty()) && entry() == null) {
             return true;
         }
-        writing.lock();
-        try {
-            String value = settings.get(SETTING);
-            if (hasWritten && holdersIn(value).contains(self) != hash.isEmpty()) {
-                return true;
-            }
-            List<String> members =
-                    node.view().nodes().stream().map(one -> one.id().toString()).toList();
-            String next = next(value, self, hash, members);
-            hasWritten =
-                    (hash.isEmpty() && next.equals(value))
-                            || settings.replace(SETTING, value, next);
-            return hasWritten;
-        } catch (RejectedException | UnknownException failure) {
-            LOG.debug("Password of the default user not published yet: {}", failure.getMessage());
+        // a view that is still being replayed would bring old rules back
+        Outcome read =
+                scheduler.join(zero.ask(Bytes.EMPTY, ReadLevel.LINEARIZABLE, REQUEST, Reach.HERE));
+        if (!(read instanceof Outcome.Applied current)
+                || views.get().index() < current.at().index()) {
             return false;
-        } finally {
-            writing.unlock();
         }
+        if (ObserverRights.isObserver(views.get(), self)) {
+            return true;
+        }
+        MetadataEntry entry = entry();
+        Outcome outcome =
+                entry == null
+                        ? read
+                        : scheduler.join(
+                                zero.submit(MetadataCodec.encode(entry), REQUEST, Reach.FORWARD));
+        if (!(outcome instanceof Outcome.Applied applied)) {
+            LOG.debug("Password of the default user not published yet: {}", outcome);
+            return false;
+        }
+        if (publishedIndex < 0) {
+            publishedIndex = applied.at().index();
+        }
+        return true;
+    }
+
+    private @Nullable MetadataEntry entry() {
+        return Credentials.publication(views.get(), self, hash, /* isStart= */ publishedIndex < 0);
     }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /// Where the users of the Redis listeners are kept, and the rules of each as text. Thread-safe.
 public interface UserStore {
@@ -77,6 +78,12 @@ public interface UserStore {
         return "";
     }
 
+    /// Whether the other nodes have had this node's password since its start. Until then, `nopass`
+    /// in the stored rules of `default` does not apply on this node.
+    default boolean isPasswordPublished() {
+        return true;
+    }
+
     /// What happens while group 0 cannot confirm the users.
     enum Unconfirmed {
         /// Clients are refused.
@@ -92,7 +99,14 @@ public interface UserStore {
 
     /// The same with another policy.
     static UserStore of(SharedSettings settings, Unconfirmed policy) {
-        return new ClusterUsers(settings, policy);
+        return of(settings, policy, () -> true);
+    }
+
+    /// The same for a node that publishes its password.
+    ///
+    /// @param isPublished see [#isPasswordPublished]
+    static UserStore of(SharedSettings settings, Unconfirmed policy, BooleanSupplier isPublished) {
+        return new ClusterUsers(settings, policy, isPublished);
     }
 
     /// Users of one server, which are forgotten when the process ends.

@@ -8,6 +8,7 @@ import dev.quorate.listener.request.RefusedException.Reason;
 import dev.quorate.listener.request.RequestSize;
 import dev.quorate.listener.request.RuleText;
 import dev.quorate.listener.resp.Reply;
+import dev.quorate.metadata.Credentials;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.time.InstantSource;
@@ -37,7 +38,9 @@ public final class Users {
     private static final int ATTEMPTS_MAX = 1_000;
 
     private final UserStore store;
-    private final Bytes password;
+
+    /// The hash of this node's password; empty for none.
+    private final String hash;
 
     /// Held during a change, which replaces all rules of a user. Changes of other nodes are noticed
     /// by the store; waiting saves the changes of this node from being repeated.
@@ -46,15 +49,18 @@ public final class Users {
     private final AclLog log = new AclLog(InstantSource.system());
     private volatile Map<String, AccessRules> users = Map.of();
     private volatile Map<String, String> stored = Map.of();
-    private volatile AccessRules unstoredDefault = AccessRules.NOTHING;
     private volatile String restored = "";
-    private boolean hasWarned;
+    private String defaultRules = "";
+
+    /// How often the password of another node's file has closed the open user `default`.
+    private int closings;
+
     private final AtomicLong revision = new AtomicLong();
 
-    /// @param password of the user `default` while that is not stored; empty for none
+    /// @param password of the user `default`, as [Credentials] decides; empty for none
     /// @param changed called after each change
     public Users(UserStore store, Bytes password, Runnable changed) {
-        this.password = password;
+        hash = password.isEmpty() ? "" : Credentials.hashOf(password);
         this.store = store;
         store.listen(() -> {
             load();
@@ -65,48 +71,34 @@ public final class Users {
 
     private synchronized void load() {
         String restore = store.restored(); // first: it changes after the users
+        String shared = store.sharedPasswordHash();
+        boolean isPublished = store.isPasswordPublished();
         Map<String, String> texts = store.users();
-        AccessRules open =
-                store.predatesClientCommands() ? AccessRules.EVERYTHING : AccessRules.WITH_QUORATE;
-        AccessRules first = guarded(open);
-        if (!texts.equals(stored) || !first.equals(unstoredDefault)) {
-            unstoredDefault = first;
+        String ofDefault =
+                Credentials.inForce(
+                        texts.getOrDefault(DEFAULT, ""), initialRules(), shared, hash, isPublished);
+        if (!texts.equals(stored) || !ofDefault.equals(defaultRules)) {
+            boolean wasOpen = initial().equals(DEFAULT);
             Map<String, AccessRules> loaded = new TreeMap<>();
-            loaded.put(DEFAULT, unstoredDefault);
             texts.forEach((name, rules) -> loaded.put(name, parsed(name, rules)));
-            warnIfIgnored(loaded.getOrDefault(DEFAULT, first));
+            loaded.put(DEFAULT, parsed(DEFAULT, ofDefault));
             users = loaded;
             stored = Map.copyOf(texts);
+            defaultRules = ofDefault;
+            // as in Redis, only a password from ACL SETUSER keeps the connected clients
+            if (wasOpen
+                    && initial().equals(NONE)
+                    && !shared.isEmpty()
+                    && ofDefault.contains(shared)) {
+                closings++;
+            }
             revision.incrementAndGet();
         }
-        restored = restore;
+        restored = restore + " " + closings;
     }
 
-    private void warnIfIgnored(AccessRules rules) {
-        if (!hasWarned
-                && !password.isEmpty()
-                && (rules.hasNoPassword() || !rules.accepts(password))) {
-            hasWarned = true;
-            LOG.warn(
-                    "redis.password-file is ignored, because the user default was changed. Change"
-                            + " its password with ACL SETUSER default resetpass >PASSWORD");
-        }
-    }
-
-    /// These rules with this node's password, or else with that of another node.
-    private AccessRules guarded(AccessRules open) {
-        if (!password.isEmpty()) {
-            return open.withPassword(password);
-        }
-        String hash = store.sharedPasswordHash();
-        return hash.isEmpty()
-                ? open
-                : new AccessRules(
-                        /* isEnabled= */ true,
-                        /* hasNoPassword= */ false,
-                        List.of(hash),
-                        open.root(),
-                        open.selectors());
+    private String initialRules() {
+        return Credentials.initialRules(store.predatesClientCommands());
     }
 
     /// See [UserStore#confirm].
@@ -137,7 +129,7 @@ public final class Users {
     /// @param rules as they are stored; empty if there is no such user
     private AccessRules parsed(String name, String rules) {
         if (rules.isEmpty()) {
-            return name.equals(DEFAULT) ? unstoredDefault : AccessRules.NOTHING;
+            return AccessRules.NOTHING;
         }
         try {
             return AccessRules.parse(rules);
@@ -262,7 +254,26 @@ public final class Users {
                             + NAME_LENGTH_MAX
                             + " characters");
         }
-        update(name, before -> changed(parsed(name, before), rules));
+        String shared = store.sharedPasswordHash();
+        update(name, before -> changed(parsed(name, base(name, before, shared)), rules));
+        if (name.equals(DEFAULT)) {
+            followRotation(shared);
+        }
+    }
+
+    /// A rotation of the file that came just before the first rules has not found them.
+    private void followRotation(String used) throws RefusedException {
+        String shared = store.sharedPasswordHash();
+        if (!shared.equals(used)) {
+            update(DEFAULT, rules -> Credentials.afterRotation(rules, used, shared));
+            followRotation(shared);
+        }
+    }
+
+    private String base(String name, String stored, String shared) {
+        return name.equals(DEFAULT)
+                ? Credentials.beforeChange(stored, initialRules(), shared, hash)
+                : stored;
     }
 
     private interface Change {

@@ -1,14 +1,13 @@
 package dev.quorate.listener.request;
 
 import dev.quorate.listener.request.RefusedException.Reason;
+import dev.quorate.metadata.Credentials;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Checksums;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.PrintableText;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -281,7 +280,7 @@ public record AccessRules(
 
     /// The hash under which a password is stored.
     private static String hash(Bytes password) {
-        return HexFormat.of().formatHex(Checksums.sha256(password).toByteArray());
+        return Credentials.hashOf(password);
     }
 
     /// The hash that was stored before cluster version 4: invalid UTF-8 became U+FFFD first.

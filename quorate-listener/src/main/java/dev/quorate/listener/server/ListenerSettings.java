@@ -12,6 +12,8 @@ import dev.quorate.node.config.AnnouncedAddress;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.SettingKey;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -34,10 +36,18 @@ public final class ListenerSettings {
                 config.text(SettingKey.REDIS_UNCONFIRMED_USERS).equals("last-known")
                         ? UserStore.Unconfirmed.LAST_KNOWN
                         : UserStore.Unconfirmed.REFUSE;
+        Bytes password = PasswordFile.read(config);
+        SharedPassword shared =
+                new SharedPassword(
+                        quorate,
+                        quorate.group(GroupId.METADATA),
+                        quorate.metadata()::view,
+                        password);
         ListenerOptions options =
                 ListenerOptions.of(
                                 listeners(config.doors()).toArray(ListenerOptions.Listener[]::new))
-                        .withUsers(UserStore.of(quorate.settings(), unconfirmed))
+                        .withUsers(
+                                UserStore.of(quorate.settings(), unconfirmed, shared::isPublished))
                         .withSettings(SettingStore.of(quorate.settings()))
                         .withSentinelName(config.text(SettingKey.REDIS_SENTINEL_NAME))
                         .withReads(config.doors().reads())
@@ -46,14 +56,14 @@ public final class ListenerSettings {
                                 CommandOrder.valueOf(
                                         config.text(SettingKey.REDIS_ORDER)
                                                 .toUpperCase(Locale.ROOT)))
-                        .withPassword(PasswordFile.read(config))
+                        .withPassword(password)
                         .withAnnounced(AnnouncedAddress.redis(config.doors()))
                         .withConnectionsMax(config.doors().redisClientsMax())
                         .withSlowLog(
                                 config.doors().slowLog().threshold(),
                                 config.doors().slowLog().length());
         TlsFiles tls = tls(config);
-        SharedPassword.publish(quorate, options.password());
+        shared.follow(quorate);
         return tls == null ? options : options.withTls(tls);
     }
 

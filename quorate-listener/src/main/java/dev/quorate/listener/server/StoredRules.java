@@ -3,6 +3,7 @@ package dev.quorate.listener.server;
 import dev.quorate.listener.handler.ConnectionCommands;
 import dev.quorate.listener.request.AccessRules;
 import dev.quorate.listener.request.RefusedException;
+import dev.quorate.metadata.Credentials;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.util.List;
@@ -21,9 +22,11 @@ public final class StoredRules {
     ///
     /// @param predatesClientCommands whether the cluster is older than the commands `Q.*`
     public static String ofDefaultUser(String password, boolean predatesClientCommands) {
-        AccessRules all =
-                predatesClientCommands ? AccessRules.EVERYTHING : AccessRules.WITH_QUORATE;
-        return all.withPassword(Bytes.utf8(password)).stored();
+        return Credentials.beforeChange(
+                "",
+                Credentials.initialRules(predatesClientCommands),
+                "",
+                Credentials.hashOf(Bytes.utf8(password)));
     }
 
     /// Whether a user with these rules can log in and run `ACL SETUSER`.

@@ -1,6 +1,7 @@
 package dev.quorate.node.archive;
 
 import dev.quorate.backup.ArchiveHeartbeat;
+import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.backup.ChangeSource;
 import dev.quorate.node.backup.LogAnchor;
@@ -323,11 +324,7 @@ final class ArchiveControl {
             return standBy(patienceNanos(facts) / 2);
         }
         boolean isSameData = found.lineage().equals(facts.lineage());
-        return write(
-                new Writing(
-                        facts.lineage(),
-                        isSameData ? null : "a backup was restored, or the cluster was recovered"),
-                facts);
+        return write(new Writing(facts.lineage(), isSameData ? null : ArchiveHole.REPLACED), facts);
     }
 
     private List<Effect> write(Writing next, Facts facts) {

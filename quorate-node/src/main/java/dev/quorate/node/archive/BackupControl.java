@@ -122,6 +122,8 @@ final class BackupControl {
             // unless a node is at work there, a setting shows when something happens
             boolean isQuiet =
                     !found.isWritten()
+                            // the disk of a directory may be replaced, and looking there is free
+                            && (schedule == null || schedule.target().isBucket())
                             && last.state() != BackupVerification.State.RUNNING
                             && last.state() != BackupVerification.State.UNREADABLE;
             return surveyAfter(

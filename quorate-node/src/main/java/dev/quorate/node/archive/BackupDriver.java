@@ -26,6 +26,7 @@ public final class BackupDriver implements AutoCloseable {
     private final ArchiveTiming timing;
     private volatile boolean isClosed;
     private volatile String problem = "";
+    private volatile String missingSchedule = "";
 
     /// Creates the driver of a node.
     public BackupDriver(ArchiveHost host, ArchiveTiming timing) {
@@ -84,7 +85,7 @@ public final class BackupDriver implements AutoCloseable {
     }
 
     /// The location whose backups are verified; null for none.
-    static @Nullable TargetAddress target(Map<String, String> settings) {
+    public static @Nullable TargetAddress target(Map<String, String> settings) {
         BackupSchedule schedule = BackupSchedule.in(settings);
         ArchivePlan archive = ArchivePlan.in(settings);
         return schedule != null ? schedule.target() : archive == null ? null : archive.target();
@@ -93,6 +94,11 @@ public final class BackupDriver implements AutoCloseable {
     /// Why this node cannot use that location; empty if it can, or does not have it.
     public String problem() {
         return target(settings()) == null ? "" : problem;
+    }
+
+    /// The id of the schedule if this node lacks its directory; otherwise empty.
+    public String missingSchedule() {
+        return missingSchedule;
     }
 
     private BackupControl.Input survey() {
@@ -109,6 +115,7 @@ public final class BackupDriver implements AutoCloseable {
                             ? schedule.isOffered(catalog.root())
                             : archive != null && catalog.segments().isOffered(archive.id());
             problem = "";
+            missingSchedule = schedule == null || isHere ? "" : schedule.since().toString();
             if (!isHere) {
                 return new BackupControl.Input.Elsewhere();
             }

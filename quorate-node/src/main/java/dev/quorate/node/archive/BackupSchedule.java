@@ -49,6 +49,20 @@ public record BackupSchedule(TargetAddress target, Duration interval, Instant si
                 + (target.keyFile().isEmpty() ? "" : "\n" + target.keyFile());
     }
 
+    /// The command that sets this schedule.
+    public String command() {
+        long seconds = interval.toSeconds();
+        String every =
+                seconds % 3_600 == 0
+                        ? seconds / 3_600 + "h"
+                        : seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
+        return "quorate backup "
+                + target.arguments()
+                + " --every "
+                + every
+                + (keep == 0 ? "" : " --keep " + keep);
+    }
+
     /// Marks a location as this schedule's.
     public void offer(ObjectStore root) throws IOException {
         String name = MARK;
@@ -63,7 +77,8 @@ public record BackupSchedule(TargetAddress target, Duration interval, Instant si
         }
     }
 
-    boolean isOffered(ObjectStore root) throws IOException {
+    /// Whether a location has the mark of [#offer].
+    public boolean isOffered(ObjectStore root) throws IOException {
         Bytes mark = root.read(MARK);
         return (mark != null && mark.toUtf8().startsWith(since + "\n"))
                 || root.read(ownMark()) != null;

@@ -1,6 +1,7 @@
 package dev.quorate.node.archive;
 
 import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.metadata.Credentials;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.types.Bytes;
@@ -79,20 +80,20 @@ public record SavedUsers(SortedMap<String, String> settings) {
         if (settings.isEmpty()) {
             return "";
         }
+        // the password that this cluster has published decides about the rules of `default`
+        var _ = cluster.confirm(CONFIRM);
         List<String> kept = new ArrayList<>();
-        settings.forEach((name, saved) -> {
-            String present;
+        for (String name : Credentials.restoreOrder(settings)) {
+            Map<String, String> present;
             String next;
             do {
-                present = cluster.get(name);
-                boolean isOpen =
-                        present.isEmpty() || List.of(present.split(" ")).contains("nopass");
-                next = isOpen ? saved : present;
-            } while (!cluster.replace(name, present, next));
-            if (!next.equals(saved)) {
+                present = cluster.all().now();
+                next = new Credentials(present).restored(name, settings);
+            } while (!cluster.replace(name, present.getOrDefault(name, ""), next));
+            if (settings.containsKey(name) && !next.equals(settings.get(name))) {
                 kept.add(name);
             }
-        });
+        }
         if (!cluster.get(ClusterSettings.USERS_RESTORED).equals(Long.toString(restore))) {
             cluster.set(ClusterSettings.USERS_RESTORED, Long.toString(restore));
         }

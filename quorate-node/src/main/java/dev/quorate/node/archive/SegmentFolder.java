@@ -1,5 +1,6 @@
 package dev.quorate.node.archive;
 
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.node.objects.ObjectStore;
@@ -29,6 +30,9 @@ public final class SegmentFolder {
     static final int LISTED_MAX = 100_000;
 
     static final int PAGE = 10_000;
+
+    /// In times of [ArchiveTiming#takeover]: another node may have to become the writer.
+    private static final int GAP_WAIT_FACTOR = 5;
 
     private final ObjectStore objects;
     private final Keyring keys;
@@ -190,8 +194,20 @@ public final class SegmentFolder {
 
     /// The position for a backup whose cut is still to come; empty while the archive has no
     /// segment.
-    public String position(String archive) throws IOException {
+    ///
+    /// After a restore or a recovery, this waits for some seconds until the archive has its gap. A
+    /// backup with a position before that gap would be no base for later moments.
+    public String position(String archive, ArchiveHost host, ArchiveTiming timing)
+            throws IOException {
+        long endNanos = host.scheduler().nanos() + GAP_WAIT_FACTOR * timing.takeover().toNanos();
         ArchiveSegment.Header head = head(0);
+        while (head != null
+                && head.archive().equals(archive)
+                && !head.lineage().equals(ArchiveSettings.lineage(host.state().view()))
+                && host.scheduler().nanos() - endNanos < 0) {
+            host.scheduler().sleep(timing.round().toNanos() / 4);
+            head = head(head.afterMicros());
+        }
         return head != null && head.archive().equals(archive)
                 ? Long.toString(head.untilMicros())
                 : "";

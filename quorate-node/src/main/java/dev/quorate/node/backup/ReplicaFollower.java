@@ -3,6 +3,7 @@ package dev.quorate.node.backup;
 import dev.quorate.backup.ArchiveTick;
 import dev.quorate.backup.RowChange;
 import dev.quorate.check.Coverage;
+import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.GroupInfo;
@@ -226,7 +227,7 @@ public final class ReplicaFollower implements ChangeSource {
     /// Adds new groups, and forgets those whose changes are all archived.
     private void follow(MetadataView view) {
         if (!ArchiveSettings.lineage(view).equals(lineage)) {
-            throw new ChangesMissed("a backup was restored, or the cluster was recovered");
+            throw new ChangesMissed(ArchiveHole.REPLACED);
         }
         long founding =
                 Long.parseLong(view.settings().getOrDefault(ClusterSettings.GROUPS, "1024"));

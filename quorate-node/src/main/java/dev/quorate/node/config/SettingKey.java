@@ -259,8 +259,7 @@ public enum SettingKey {
             "redis.password-file",
             SettingType.FILE,
             "",
-            "file with the password of the Redis user default, until ACL SETUSER changes that"
-                    + " user"),
+            "file with the password of the Redis user default, until ACL SETUSER replaces it"),
     REDIS_READS(
             "redis.reads",
             SettingType.CONSISTENCY,

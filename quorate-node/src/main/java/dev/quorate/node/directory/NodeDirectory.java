@@ -121,6 +121,34 @@ public final class NodeDirectory {
         return root.resolve("recovery");
     }
 
+    /// The address of the admin interface at the last start, for commands with `--dir`.
+    public Path adminAddress() {
+        return root.resolve("node.admin");
+    }
+
+    /// Why a node that answers is not the one of this directory; empty if it is, or if the
+    /// directory does not show that.
+    ///
+    /// @param cluster the id of its cluster
+    public String whyOther(String cluster, long node) {
+        StartDecision own;
+        try {
+            if (Files.exists(catalog())) {
+                own = new Restart(ClusterCatalog.load(catalog()));
+            } else if (Files.exists(ticket())) {
+                own = new Found(FoundingTicket.load(ticket()));
+            } else {
+                return Files.exists(forming()) ? root + " belongs to no cluster yet" : "";
+            }
+        } catch (StartRefused _) {
+            return ""; // a user who may only read the settings, or an older build of the command
+        }
+        return own.cluster().toString().equals(cluster) && own.self().value() == node
+                ? ""
+                : "%s belongs to node %d of cluster %s"
+                        .formatted(root, own.self().value(), own.cluster());
+    }
+
     /// The list of hosted replicas.
     public Path replicas() {
         return root.resolve("replicas");

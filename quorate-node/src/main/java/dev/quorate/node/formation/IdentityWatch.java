@@ -76,6 +76,16 @@ public final class IdentityWatch implements AutoCloseable {
         conflicts.refused(copy, cause, System.nanoTime());
     }
 
+    /// See [IdentityConflicts#recoveredApart].
+    public synchronized void recoveredApart(NodeId member) {
+        conflicts.recoveredApart(member, System.nanoTime());
+    }
+
+    /// See [IdentityConflicts#linked].
+    public synchronized void linked(NodeId member) {
+        conflicts.linked(member);
+    }
+
     /// The conflicts that last, for the node's health report.
     public synchronized List<Conflict> conflicts() {
         MetadataView view = views.get();

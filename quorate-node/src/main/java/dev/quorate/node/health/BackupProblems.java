@@ -5,7 +5,11 @@ import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.BackupVerification;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
+import dev.quorate.node.archive.ArchivePlan;
+import dev.quorate.node.archive.BackupDriver;
+import dev.quorate.node.archive.BackupSchedule;
 import dev.quorate.node.health.Problem.Kind;
+import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.VShardSet;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -14,7 +18,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The problems of backups, restores and the archive. Pure.
@@ -55,13 +58,15 @@ public final class BackupProblems {
                             .closing(VShardSet.ALL));
         }
         addArchive(evidence, all);
-        addHoles(evidence.metadata(), all);
+        addHoles(evidence, all);
         addVerification(settings, all);
         addRisks(evidence, all);
         Instant last = lastBackup(settings);
         for (HealthReport report : evidence.reports()) {
             Instant failed = evidence.ago(report.millisOf(Symptoms.Kind.BACKUP_FAILED, 0));
-            if (failed != null && (last == null || last.isBefore(failed))) {
+            // the backup has met a restore, which has its own problem for as long as it lasts
+            boolean isOfRestore = RestoreState.isRefusal(report.host().jobs().backupFailure());
+            if (failed != null && !isOfRestore && (last == null || last.isBefore(failed))) {
                 all.add(
                         Kind.BACKUP_FAILED
                                 .warning(
@@ -73,15 +78,11 @@ public final class BackupProblems {
                                                                 report.host()
                                                                         .jobs()
                                                                         .backupFailure())),
-                                        "Remove the cause, and run `quorate backup` again.")
+                                        "Remove the cause, and take the backup again.")
                                 .begunAt(failed));
             }
         }
-        addSchedule(
-                settings.getOrDefault(ArchiveSettings.SCHEDULE, "").lines().toList(),
-                last,
-                evidence.now(),
-                all);
+        addSchedule(evidence, last, all);
         return all;
     }
 
@@ -110,35 +111,42 @@ public final class BackupProblems {
                                 .begunAt(evidence.now().minusSeconds(jobs.archiveLagSeconds())));
             }
         }
-        String directory =
-                evidence.metadata()
-                        .settings()
-                        .getOrDefault(ArchiveSettings.ARCHIVE, "")
-                        .lines()
-                        .findFirst()
-                        .orElse("");
+        ArchivePlan plan = ArchivePlan.in(evidence.metadata().settings());
         boolean mayBeWritten =
                 evidence.reports().stream().anyMatch(report -> report.host().jobs().archives())
-                        || evidence.metadata().topology().nodes().stream()
-                                .anyMatch(node ->
-                                        !evidence.hasAnswered(node.id())
-                                                && !evidence.isDown(node.id()));
-        if (!directory.isEmpty() && !mayBeWritten) {
+                        || hasSilentNodes(evidence);
+        if (plan != null && !mayBeWritten) {
             all.add(
                     Kind.ARCHIVE_STOPPED.critical(
                             "cluster",
-                            "No node writes the archive in " + directory + ".",
-                            "Give a running node access to the location and its key file, or end"
-                                    + " the archive with `quorate backup --stop`."));
+                            "No node writes the archive in " + plan.target().location() + ".",
+                            "Give a running node access to the location and its key file. If the location is lost, begin again with `quorate backup %s --continuous`, or end the archive with `quorate backup %1$s --stop --force`."
+                                    .formatted(plan.target().arguments())));
         }
     }
 
-    private static void addHoles(MetadataView view, List<Problem> all) {
-        for (ArchiveHole hole :
-                ArchiveSettings.isOn(view)
-                        ? ArchiveHole.in(view.settings())
-                        : List.<ArchiveHole>of()) {
+    private static boolean hasSilentNodes(Evidence evidence) {
+        return evidence.metadata().topology().nodes().stream()
+                .anyMatch(node -> !evidence.hasAnswered(node.id()) && !evidence.isDown(node.id()));
+    }
+
+    private static void addHoles(Evidence evidence, List<Problem> all) {
+        MetadataView view = evidence.metadata();
+        ArchivePlan plan = ArchivePlan.in(view.settings());
+        if (plan == null) {
+            return;
+        }
+        boolean failsToBackUp =
+                evidence.reports().stream()
+                        .map(report -> report.host().jobs().backupFailure())
+                        .anyMatch(
+                                failure -> !failure.isEmpty() && !RestoreState.isRefusal(failure));
+        for (ArchiveHole hole : ArchiveHole.in(view.settings())) {
             boolean isOpen = hole.untilMicros() == ArchiveHole.OPEN;
+            boolean isIntended = hole.cause().equals(ArchiveHole.REPLACED);
+            if (isIntended && !isOpen) {
+                continue;
+            }
             Instant from = Instant.EPOCH.plus(hole.afterMicros(), ChronoUnit.MICROS);
             all.add(
                     Kind.ARCHIVE_HOLE
@@ -154,11 +162,11 @@ public final class BackupProblems {
                                                                     ChronoUnit.MICROS),
                                                     ended(hole.cause())),
                                     isOpen
-                                            ? "The cluster takes that backup; if it fails, run"
-                                                    + " `quorate backup`."
+                                            ? "The cluster takes that backup; if it fails, run `quorate backup %s`."
+                                                    .formatted(plan.target().arguments())
                                             : "This ends when the backups before that range are"
                                                     + " deleted, by --keep or by hand.")
-                            .criticalIf(isOpen)
+                            .criticalIf(isOpen && (!isIntended || failsToBackUp))
                             .begunAt(from));
         }
     }
@@ -199,10 +207,8 @@ public final class BackupProblems {
 
     private static void addVerification(Map<String, String> settings, List<Problem> all) {
         BackupVerification last = BackupVerification.in(settings);
-        boolean isVerified =
-                Stream.of(ArchiveSettings.SCHEDULE, ArchiveSettings.ARCHIVE)
-                        .anyMatch(name -> !settings.getOrDefault(name, "").isEmpty());
-        if (isVerified && !last.problem().isEmpty()) {
+        TargetAddress target = BackupDriver.target(settings);
+        if (target != null && !last.problem().isEmpty()) {
             boolean isDamaged = last.state() == BackupVerification.State.DAMAGED;
             all.add(
                     Kind.BACKUP_UNVERIFIED
@@ -211,8 +217,8 @@ public final class BackupProblems {
                                     "The newest backup could not be read back: "
                                             + ended(last.problem()),
                                     isDamaged
-                                            ? "Check the disk or the bucket, and run `quorate"
-                                                    + " backup` again."
+                                            ? "Check the disk or the bucket, and run `quorate backup %s`."
+                                                    .formatted(target.arguments())
                                             : "Remove the cause; the cluster tries again within"
                                                     + " five minutes.")
                             .criticalIf(isDamaged)
@@ -220,41 +226,70 @@ public final class BackupProblems {
         }
     }
 
-    /// @param schedule directory, interval, and the time at which it was set
-    private static void addSchedule(
-            List<String> schedule, @Nullable Instant last, Instant now, List<Problem> all) {
-        if (schedule.size() < 3) {
-            return;
-        }
-        try {
-            Duration interval = Duration.parse(schedule.get(1));
-            Instant set = Instant.parse(schedule.get(2));
-            Instant due = (last == null || last.isBefore(set) ? set : last).plus(interval);
-            // the backup itself takes time
-            if (now.isAfter(due.plus(interval.dividedBy(2))) && now.isAfter(due.plus(GRACE_MIN))) {
-                all.add(
-                        Kind.BACKUP_OVERDUE
-                                .critical(
-                                        "cluster",
-                                        "The scheduled backup to %s is overdue; %s."
-                                                .formatted(
-                                                        schedule.getFirst(),
-                                                        last == null
-                                                                ? "there is no good one yet"
-                                                                : "the last good one is from "
-                                                                        + last),
-                                        "Run `quorate backup "
-                                                + schedule.getFirst()
-                                                + "`, which shows the cause.")
-                                .begunAt(due));
+    private static void addSchedule(Evidence evidence, @Nullable Instant last, List<Problem> all) {
+        Map<String, String> settings = evidence.metadata().settings();
+        BackupSchedule schedule = BackupSchedule.in(settings);
+        if (schedule == null) {
+            if (!settings.getOrDefault(ArchiveSettings.SCHEDULE, "").isEmpty()) {
+                all.add(invalidSchedule());
             }
-        } catch (DateTimeException | ArithmeticException _) {
+        } else if (isMissing(schedule, evidence)) {
             all.add(
                     Kind.BACKUP_OVERDUE.critical(
                             "cluster",
-                            "The setting " + ArchiveSettings.SCHEDULE + " is invalid.",
-                            "Set the schedule again with `quorate backup`."));
+                            "No backups are taken, because no running node has the directory %s for which the schedule was set."
+                                    .formatted(schedule.target().location()),
+                            "Start the node that has it, or mount its disk. If it is lost, set the schedule again with `%s`."
+                                    .formatted(schedule.command())));
+        } else {
+            try {
+                addOverdue(schedule, last, evidence.now(), all);
+            } catch (DateTimeException | ArithmeticException _) {
+                all.add(invalidSchedule());
+            }
         }
+    }
+
+    /// Nodes without an admin interface, which report no build, take no backups.
+    private static boolean isMissing(BackupSchedule schedule, Evidence evidence) {
+        List<@Nullable String> missing =
+                evidence.reports().stream()
+                        .filter(report -> !report.host().build().isEmpty())
+                        .<@Nullable String>map(report -> report.host().jobs().missingSchedule())
+                        .toList();
+        return !missing.isEmpty()
+                && missing.stream().allMatch(schedule.since().toString()::equals)
+                && !hasSilentNodes(evidence);
+    }
+
+    private static void addOverdue(
+            BackupSchedule schedule, @Nullable Instant last, Instant now, List<Problem> all) {
+        Instant set = schedule.since();
+        Instant due = (last == null || last.isBefore(set) ? set : last).plus(schedule.interval());
+        // the backup itself takes time
+        if (now.isAfter(due.plus(schedule.interval().dividedBy(2)))
+                && now.isAfter(due.plus(GRACE_MIN))) {
+            all.add(
+                    Kind.BACKUP_OVERDUE
+                            .critical(
+                                    "cluster",
+                                    "The scheduled backup to %s is overdue; %s."
+                                            .formatted(
+                                                    schedule.target().location(),
+                                                    last == null
+                                                            ? "there is no good one yet"
+                                                            : "the last good one is from " + last),
+                                    "Run `%s`, which takes one or shows the cause."
+                                            .formatted(schedule.command()))
+                            .begunAt(due));
+        }
+    }
+
+    private static Problem invalidSchedule() {
+        return Kind.BACKUP_OVERDUE.critical(
+                "cluster",
+                "The setting " + ArchiveSettings.SCHEDULE + " is invalid.",
+                "Set the schedule again with `quorate backup DIRECTORY --every DURATION`.");
     }
 
     private static String ended(String sentence) {

@@ -74,7 +74,9 @@ final class GroupProblems {
                                 .critical(
                                         id,
                                         "The " + Mismatch.message(id, found) + ".",
-                                        "See `quorate check`, which can repair them.")
+                                        "Find a node whose replica is right, usually one of the"
+                                            + " majority, and run `quorate check --repair --from"
+                                            + " NODE`.")
                                 .begunAt(evidence.since(Symptoms.Kind.MISMATCH, id.value())));
             }
         }
@@ -98,7 +100,7 @@ final class GroupProblems {
     private static Problem lowFactor(int factor) {
         return Kind.REPLICAS_MISSING.warning(
                 "cluster",
-                "The replication factor is only %d, although there are three or more nodes: the failure of one node stops groups, and may lose data."
+                "The replication factor is only %d, although there are more nodes: the failure of one node stops groups, and may lose data."
                         .formatted(factor),
                 "Run `quorate groups replicas 3`, or confirm the present factor with `quorate groups replicas %d`."
                         .formatted(factor));
@@ -320,7 +322,9 @@ final class GroupProblems {
                             false,
                             "the move of a replica stays in one phase",
                             "A large copy may need this long. Otherwise repair the target node, or"
-                                    + " run `quorate groups abort`."));
+                                    + " run `quorate groups abort "
+                                    + id.value()
+                                    + "`."));
         }
         long vshards = evidence.millisOf(Symptoms.Kind.VSHARD_MOVES, id.value());
         if (vshards >= MOVE_MILLIS) {

@@ -65,12 +65,25 @@ public record HostFacts(
     ///
     /// @param backupFailure why the last backup has failed; empty if it has not
     /// @param archiveProblem why the archive does not proceed; empty if it does
+    /// @param missingSchedule the id of the schedule whose directory this node lacks; otherwise
+    ///   empty, and null from older releases
     public record Jobs(
             String backupFailure,
             boolean restores,
             boolean archives,
             long archiveLagSeconds,
-            String archiveProblem) {
+            String archiveProblem,
+            @Nullable String missingSchedule) {
+        /// The jobs of a node that has found no schedule missing.
+        public Jobs(
+                String backupFailure,
+                boolean restores,
+                boolean archives,
+                long archiveLagSeconds,
+                String archiveProblem) {
+            this(backupFailure, restores, archives, archiveLagSeconds, archiveProblem, "");
+        }
+
         public static final Jobs NONE = new Jobs("", false, false, 0, "");
     }
 

@@ -36,8 +36,10 @@ final class IdentityProblems {
                             "Stop one of the two processes: `quorate nodes` has the address of the"
                                 + " one that the cluster uses. Never start the other again. Only if"
                                 + " the one that you keep is still refused after its restart, run"
-                                + " `quorate nodes remove`, and let it join with an empty"
-                                + " directory.");
+                                + " `quorate nodes remove "
+                                    + subject
+                                    + "`, and let it join with an empty"
+                                    + " directory.");
             case EMPTIED ->
                     Kind.DIRECTORY_EMPTIED.warning(
                             subject,
@@ -51,6 +53,12 @@ final class IdentityProblems {
                             "Check which one has your data: usually the founder has lost its"
                                 + " directory. Stop the nodes of the other, move their directories"
                                 + " away, and start them with the right cluster.id.");
+            case RECOVERED_APART ->
+                    Kind.SECOND_CLUSTER.critical(
+                            "n" + subject,
+                            sentence,
+                            "Stop it, run `quorate nodes remove %s`, and let it join with an empty directory. If it has the data that you want instead, stop the other nodes."
+                                    .formatted(subject));
             case SOLE_FOUNDER ->
                     Kind.CLUSTER_ID_MISSING.warning(
                             subject,

@@ -5,6 +5,7 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.ServiceAlerts;
 import dev.quorate.node.health.Problem.Kind;
 import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardSet;
 import java.time.Duration;
@@ -89,6 +90,7 @@ final class NodeProblems {
                     .forEach(one -> all.add(expiry(report.id(), one, evidence.now())));
         }
         addDifferences(evidence, all);
+        addSharedAddresses(evidence, all);
         all.addAll(IdentityProblems.of(evidence));
         return all;
     }
@@ -96,12 +98,27 @@ final class NodeProblems {
     /// Such a node knows no other nodes and no groups, so no other rule finds anything.
     private static Problem withoutMetadata(Evidence evidence) {
         HealthReport own = evidence.own();
+        List<NodeId> others =
+                own.replicas().stream()
+                        .filter(replica -> replica.group() == GroupId.METADATA.value())
+                        .flatMap(replica -> replica.voters().stream())
+                        .filter(voter -> voter != own.node())
+                        .map(NodeId::new)
+                        .toList();
         return Kind.VSHARDS_UNSERVED
                 .critical(
                         own.id(),
-                        "Node %d serves nothing: it has had no metadata from group 0 since its start."
-                                .formatted(own.node()),
-                        "Start a majority of the nodes, and check this node's links to them.")
+                        "Node %d serves nothing: it has had no metadata from group 0 since its start.%s"
+                                .formatted(
+                                        own.node(),
+                                        others.isEmpty()
+                                                ? ""
+                                                : " The other voters are "
+                                                        + Evidence.names(others)
+                                                        + "."),
+                        "Start a majority of the nodes, and check this node's links to them. If"
+                                + " they are permanently lost, stop this node and run `quorate"
+                                + " recover`.")
                 .begunAt(evidence.ago(own.uptimeSeconds() * 1_000))
                 .closing(VShardSet.ALL);
     }
@@ -207,7 +224,8 @@ final class NodeProblems {
                             Kind.CERTIFICATE_EXPIRES.warning(
                                     "cluster",
                                     "The certificate of the cluster's CA " + ends,
-                                    "Replace the CA with `quorate cert rotate-ca`.");
+                                    "Replace the CA: run `quorate cert rotate-ca stage`, and when"
+                                        + " all nodes use it, `quorate cert rotate-ca finalize`.");
                     case HostFacts.Expiry.LINKS ->
                             Kind.CERTIFICATE_EXPIRES.warning(
                                     node,
@@ -264,6 +282,42 @@ final class NodeProblems {
                                 .criticalIf(setting.startsWith("redis.")));
             }
         });
+    }
+
+    private static void addSharedAddresses(Evidence evidence, List<Problem> all) {
+        List<NodeInfo> running =
+                evidence.metadata().topology().nodes().stream()
+                        .filter(node ->
+                                evidence.hasAnswered(node.id()) && !node.clientAddress().isEmpty())
+                        .toList();
+        Map<String, List<NodeInfo>> sharing =
+                running.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        NodeProblems::clientSocket,
+                                        TreeMap::new,
+                                        Collectors.toList()));
+        for (List<NodeInfo> same : sharing.values()) {
+            boolean isLoadBalancer = same.size() == running.size() && same.size() > 2;
+            if (same.size() > 1 && !isLoadBalancer) {
+                String names = Evidence.names(same.stream().map(NodeInfo::id).toList());
+                all.add(
+                        Kind.NODE_DEGRADED.warning(
+                                names,
+                                "%s announce the same Redis address %s, so clients are redirected to the wrong node."
+                                        .formatted(names, same.getFirst().clientAddress()),
+                                "Correct redis.announce, and restart the node that you change."));
+            }
+        }
+    }
+
+    /// Equal loopback addresses of different machines are different sockets.
+    private static String clientSocket(NodeInfo node) {
+        boolean isLocal =
+                node.clientAddress()
+                        .matches("(127\\.[0-9.]+|localhost|0\\.0\\.0\\.0|\\[[0:]*1?]):\\d+");
+        return node.clientAddress()
+                + (isLocal ? " " + node.linksAddress().replaceFirst(":\\d+$", "") : "");
     }
 
     private static String sides(Map<String, List<NodeId>> values) {

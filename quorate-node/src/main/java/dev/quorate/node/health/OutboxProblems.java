@@ -81,7 +81,7 @@ final class OutboxProblems {
                 (oldest.retryMicros() == Long.MAX_VALUE
                                 ? "It waits for an operator."
                                 : "It is retried at least every five minutes.")
-                        + " `quorate outbox %s --failing` lists them. `quorate outbox %1$s KEY --retry ID` tries one now, and `--drop ID` removes it."
+                        + " `quorate outbox %s --failing` lists them. `quorate outbox %1$s KEY --retry ID` tries one now, and `quorate outbox %1$s KEY --drop ID` removes it."
                                 .formatted(oldest.type()));
     }
 

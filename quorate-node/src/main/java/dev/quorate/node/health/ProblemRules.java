@@ -19,6 +19,7 @@ public final class ProblemRules {
     public static List<Problem> of(MetadataView metadata, List<HealthReport> reports, Instant now) {
         Evidence evidence = new Evidence(metadata, reports, now);
         List<Problem> all = new ArrayList<>(NodeProblems.of(evidence));
+        all.addAll(CredentialProblems.of(metadata));
         all.addAll(QuotaProblems.of(evidence));
         all.addAll(DiskSpaceProblems.of(evidence));
         all.addAll(GroupProblems.of(evidence));

@@ -1,6 +1,7 @@
 package dev.quorate.node.objects;
 
 import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -97,5 +98,11 @@ public record TargetAddress(String location, String keyFile) {
     @Override
     public String toString() {
         return location;
+    }
+
+    /// This address as arguments of `quorate backup`, quoted for a shell.
+    public String arguments() {
+        return PrintableText.shellWord(location)
+                + (keyFile.isEmpty() ? "" : " --key-file " + PrintableText.shellWord(keyFile));
     }
 }

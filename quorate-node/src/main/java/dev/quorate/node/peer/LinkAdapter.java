@@ -2,6 +2,7 @@ package dev.quorate.node.peer;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.core.NodeInput;
+import dev.quorate.metadata.Identities;
 import dev.quorate.node.formation.CopyGuard;
 import dev.quorate.node.formation.IdentityWatch;
 import dev.quorate.node.liveness.LivenessLane;
@@ -88,6 +89,9 @@ public final class LinkAdapter implements Links.Listener {
     public void linkUp(NodeId peer) {
         if (guard != null) {
             guard.acceptedBy(peer);
+        }
+        if (watch != null) {
+            watch.linked(peer);
         }
         refused.removeIf(known -> known.peer().equals(peer));
         mailbox.post(new NodeInput.LinkChanged(peer, true));
@@ -233,6 +237,9 @@ public final class LinkAdapter implements Links.Listener {
 
     @Override
     public void turnedAway(NodeId by, String why) {
+        if (watch != null && Identities.isOfRecovery(why)) {
+            watch.recoveredApart(by);
+        }
         mailbox.post(new NodeInput.TurnedAway(by, why));
     }
 

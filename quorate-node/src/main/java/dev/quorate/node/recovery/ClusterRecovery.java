@@ -3,7 +3,9 @@ package dev.quorate.node.recovery;
 import dev.quorate.api.StateMachine;
 import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.StoredReplica;
+import dev.quorate.metadata.NodeInfo;
 import dev.quorate.node.config.QuorateConfig.JournalSettings;
+import dev.quorate.node.directory.KnownPeer;
 import dev.quorate.node.directory.RecoveryMark;
 import dev.quorate.raft.Entry;
 import dev.quorate.recovery.GroupFinding;
@@ -19,6 +21,8 @@ import dev.quorate.service.OpaqueServices;
 import dev.quorate.session.GroupEntry;
 import dev.quorate.storage.FileDisk;
 import dev.quorate.storage.Journal;
+import dev.quorate.transport.NodeName;
+import dev.quorate.transport.enrolment.Enrolment;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
@@ -32,8 +36,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Recovers a cluster that lost the majority of a group for ever.
@@ -201,7 +208,9 @@ public final class ClusterRecovery {
         return SurvivingUsers.of(new Directories(nodes, machines));
     }
 
-    /// This recovery, which also removes some of the [#users].
+    /// This recovery, which also removes some of the [#users], and confirms the others. Without
+    /// this call, the cluster's problems list the users whose revocation may be lost. If nothing is
+    /// to be recovered, it needs the directories of all nodes.
     ///
     /// @param defaultRules the stored rules that the Redis user `default` gets if it is named
     /// @throws RecoveryRefused if there is no such user, or an earlier recovery was interrupted
@@ -209,8 +218,45 @@ public final class ClusterRecovery {
         if (isBegun()) {
             throw new RecoveryRefused("an interrupted recovery cannot be changed: complete it");
         }
+        SurvivingUsers users = users();
+        RecoveryDecision base =
+                decision.isNeeded()
+                        ? decision
+                        : RecoveryDecision.ofMetadata(new Directories(nodes, machines));
         return new ClusterRecovery(
-                nodes, machines, users().revoke(decision, names, defaultRules), /* begun= */ null);
+                nodes,
+                machines,
+                users.confirm(users.revoke(base, names, defaultRules)),
+                /* begun= */ null);
+    }
+
+    /// The nodes that would be removed, but answer at their addresses with their certificates.
+    /// Blocks for some seconds. Empty for an interrupted recovery, which must be completed.
+    public List<NodeId> lostButAnswering() {
+        if (isBegun() || plan().lost().isEmpty()) {
+            return List.of();
+        }
+        ClusterId cluster = nodes.getFirst().catalog().cluster();
+        // a node may have moved to the address of another one
+        Stream<String> registered =
+                decision.lostNodes(new Directories(nodes, machines)).stream()
+                        .map(NodeInfo::linksAddress);
+        Stream<String> saved =
+                nodes.stream()
+                        .flatMap(node -> node.catalog().peers().stream())
+                        .map(KnownPeer::linksAddress);
+        List<CompletableFuture<Optional<NodeName>>> probes =
+                Stream.concat(registered, saved)
+                        .distinct()
+                        .map(address ->
+                                CompletableFuture.supplyAsync(
+                                        () -> Optional.ofNullable(Enrolment.identify(address)),
+                                        Thread::startVirtualThread))
+                        .toList();
+        List<NodeName> answering = probes.stream().flatMap(probe -> probe.join().stream()).toList();
+        return plan().lost().stream()
+                .filter(node -> answering.contains(new NodeName(cluster, node)))
+                .toList();
     }
 
     /// Recovers the cluster. Afterwards its nodes can be started.
@@ -239,6 +285,9 @@ public final class ClusterRecovery {
                 machines.discard(node(step.leader().node()).config(), step.group());
                 node(step.leader().node()).discardSavedState(step.group());
             }
+        }
+        for (SurvivingNode node : nodes) {
+            node.distrust(plan().lost());
         }
         write(new TreeMap<>());
         for (SurvivingNode node : nodes) {

@@ -5,14 +5,19 @@ import dev.quorate.lane.SnapshotExchange;
 import dev.quorate.lane.StateStore;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.ClusterCatalog;
+import dev.quorate.node.directory.KnownPeer;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.recovery.RecoveryRefused;
 import dev.quorate.storage.FileDisk;
 import dev.quorate.storage.JournalReader;
 import dev.quorate.storage.snapshot.StateFiles;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /// The directory of a stopped node that survived. Reading changes no data.
@@ -103,5 +108,18 @@ final class SurvivingNode {
                             .toList();
             StateFiles.open(disk, others, Runnable::run).stop();
         }
+    }
+
+    /// Removes the keys of other nodes from the catalog. Otherwise this node would accept their
+    /// links until it has applied their removal, and its new terms and configurations would stop
+    /// them.
+    void distrust(List<NodeId> others) throws IOException {
+        if (others.isEmpty()) {
+            return;
+        }
+        List<KnownPeer> peers = new ArrayList<>(catalog.peers());
+        peers.removeIf(peer -> others.contains(peer.id()));
+        others.forEach(id -> peers.add(new KnownPeer(id, Bytes.EMPTY, "")));
+        catalog.founded(peers, catalog.clusterVersion()).save(directory.catalog());
     }
 }

@@ -3,6 +3,8 @@ package dev.quorate.node.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.metadata.ArchiveHole;
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataEntry;
@@ -12,6 +14,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.SequenceEntries;
+import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.node.health.Problem.Kind;
 import dev.quorate.node.health.Problem.Severity;
@@ -285,9 +288,9 @@ class ProblemRulesTest {
 
     @Test
     void laterGoodBackupEndsTheProblemsOfBackups() {
-        set("cluster.backup.schedule", "/backups\nPT1H\n" + NOW.minusSeconds(4_000));
+        set("cluster.backup.schedule", "/backups\nPT1H\n" + NOW.minusSeconds(4_000) + "\n0");
         assertThat(problems()).isEmpty();
-        set("cluster.backup.schedule", "/backups\nPT1H\n" + NOW.minusSeconds(6_000));
+        set("cluster.backup.schedule", "/backups\nPT1H\n" + NOW.minusSeconds(6_000) + "\n0");
         second.jobs = new HostFacts.Jobs("the disk is full", false, false, 0, "");
         second.sees(Symptoms.Kind.BACKUP_FAILED, 0, 100);
         assertThat(problems())
@@ -338,5 +341,70 @@ class ProblemRulesTest {
         assertThat(problem.severity()).isEqualTo(Problem.Severity.WARNING);
         assertThat(problem.subject()).isEqualTo("sequences");
         assertThat(problem.remedy()).contains("drop");
+    }
+
+    @Test
+    void aScheduleWhoseDirectoryNoNodeHasIsReportedAtOnceWithItsCommand() {
+        set("cluster.backup.schedule", "/my backups\nPT6H\n" + NOW + "\n3\n/key");
+        HostFacts.Jobs missing = new HostFacts.Jobs("", false, false, 0, "", NOW.toString());
+        first.jobs = missing;
+        second.jobs = missing;
+        assertThat(problems()).isEmpty();
+
+        nodes.getLast().jobs = missing;
+        set("cluster.backup.last", NOW.toString());
+
+        assertThat(only(Kind.BACKUP_OVERDUE).remedy())
+                .contains("`quorate backup '/my backups' --key-file /key --every 6h --keep 3`");
+    }
+
+    @Test
+    void aSuccessfulRestoreLeavesNoProblem() {
+        set("cluster.archive", "/backups\nid");
+        RestoreState restore = new RestoreState("b", 7, RestoreState.Stage.LOADING);
+        second.jobs = new HostFacts.Jobs(restore.refusal(), false, true, 2, "");
+        second.sees(Symptoms.Kind.BACKUP_FAILED, 0, 1);
+        set(ArchiveSettings.HOLES, "5 open " + ArchiveHole.REPLACED);
+        assertThat(only(Kind.ARCHIVE_HOLE).severity()).isEqualTo(Severity.WARNING);
+        first.jobs = new HostFacts.Jobs("the disk is full", false, false, 0, "");
+        assertThat(only(Kind.ARCHIVE_HOLE).severity()).isEqualTo(Severity.CRITICAL);
+
+        set(ArchiveSettings.HOLES, "5 9 " + ArchiveHole.REPLACED);
+        assertThat(problems()).isEmpty();
+        set(ArchiveSettings.HOLES, "5 9 a file is missing");
+        only(Kind.ARCHIVE_HOLE);
+    }
+
+    @Test
+    void twoNodesWithOneRedisAddressAreReported() {
+        List.of(1, 2).forEach(node -> announce(node, "127.0.0.1:6379", "host" + node + ":1"));
+        assertThat(problems()).isEmpty();
+
+        List.of(1, 2).forEach(node -> announce(node, "10.0.0.1:6379", "host" + node + ":1"));
+
+        assertThat(only(Kind.NODE_DEGRADED).sentence()).contains("n1, n2", "10.0.0.1:6379");
+    }
+
+    private void announce(int node, String redis, String links) {
+        NodeInfo known = view.topology().node(new NodeId(node));
+        apply(
+                new TopologyChange.Rejoin(
+                        NodeInfo.joining(known.id(), links, redis)
+                                .withPin(known.spkiPin())
+                                .withWire(known.wire())
+                                .withIncarnation(known.incarnation() + 1)));
+    }
+
+    @Test
+    void aRestartedSoleSurvivorNamesTheOtherVotersAndTheRecovery() {
+        view = MetadataView.EMPTY;
+        first.uptimeSeconds = 3;
+        first.replicas =
+                List.of(
+                        new HealthReport.Replica(
+                                0, false, List.of(1L, 2L, 3L), 9, 0, "", null, null));
+
+        assertThat(only(Kind.VSHARDS_UNSERVED).sentence()).contains("n2, n3");
+        assertThat(only(Kind.VSHARDS_UNSERVED).remedy()).contains("`quorate recover`");
     }
 }

@@ -29,6 +29,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.KeyPair;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLContext;
@@ -141,6 +142,21 @@ public final class Enrolment {
             case Refusal refusal -> throw new EnrolmentRefused(refusal);
             case Issuer _, Issued _ -> throw new IOException(from + " sent an unexpected answer");
         };
+    }
+
+    /// The node whose certificate the server at an address presents; null if none answers in a few
+    /// seconds. The certificate is not verified, so the result must only prevent an action.
+    ///
+    /// @param at `host:port` of its links
+    public static @Nullable NodeName identify(String at) {
+        try (Socket socket = new Socket()) {
+            socket.setSoTimeout((int) CONNECT.toMillis());
+            SSLContext context = EnrolmentTls.context(null, EnrolmentTls.untilProof());
+            SSLSocket tls = connect(socket, address(at), context, EnrolmentTls.BY_CERTIFICATE);
+            return NodeName.of((X509Certificate) tls.getSession().getPeerCertificates()[0]);
+        } catch (IOException | IllegalArgumentException _) {
+            return null;
+        }
     }
 
     private static EnrolmentReply ask(

@@ -1,0 +1,73 @@
+package dev.quorate.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class CredentialsTest {
+    private static final List<String> NODES = List.of("n1", "n2", "n12");
+
+    @Test
+    void theLatestPasswordStaysWhileAnyNodeHasAFile() {
+        SplittableRandom random = new SplittableRandom(1);
+        Set<String> withFile = new HashSet<>();
+        String latest = "";
+        String value = "";
+        for (int start = 0; start < 500; start++) {
+            String node = NODES.get(random.nextInt(NODES.size()));
+            String hash = random.nextBoolean() ? "" : "hash" + start;
+            if (hash.isEmpty()) {
+                withFile.remove(node);
+            } else {
+                withFile.add(node);
+                latest = hash;
+            }
+
+            value = Credentials.published(value, node, hash, NODES);
+
+            assertThat(value).matches(withFile.isEmpty() ? "" : ".+ " + latest);
+        }
+    }
+
+    @Test
+    void onlyANodeWithAFileDropsAFormerMember() {
+        assertThat(Credentials.published("n1,n7 old", "n1", "", NODES)).isEqualTo("n7 old");
+        assertThat(Credentials.published("n7 old", "n2", "new", NODES)).isEqualTo("n2 new");
+    }
+
+    @Test
+    void aRevivedUserIsListedUntilItsOldCredentialsAreGone() {
+        Map<String, String> settings = new TreeMap<>();
+        settings.put("admin.user.amy", "admin sha256:1");
+        settings.put("redis.user.app", "on #a ~* +get");
+        settings.put("redis.user.idle", "off #a");
+        settings.put(RevivedUsers.SETTING, RevivedUsers.of(settings));
+
+        settings.put("admin.user.new", "admin sha256:2");
+        settings.put("redis.user.app", "on #a #b ~* +set");
+        assertThat(RevivedUsers.in(settings)).containsExactly("admin:amy", "redis:app");
+
+        settings.put("admin.user.amy", "");
+        settings.put("redis.user.app", "on #b ~* +set");
+        assertThat(RevivedUsers.in(settings)).isEmpty();
+    }
+
+    @Test
+    void moreRevivedUsersThanASettingHoldsAreAllListed() {
+        Map<String, String> settings = new TreeMap<>();
+        IntStream.range(0, 900).forEach(user -> settings.put("redis.user." + user, "on #a"));
+
+        settings.put(RevivedUsers.SETTING, RevivedUsers.of(settings));
+
+        assertThat(settings.get(RevivedUsers.SETTING))
+                .hasSizeLessThan(ClusterSettings.VALUE_LENGTH_MAX);
+        assertThat(RevivedUsers.in(settings)).hasSize(900);
+    }
+}

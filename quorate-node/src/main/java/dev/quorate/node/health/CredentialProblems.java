@@ -1,0 +1,51 @@
+package dev.quorate.node.health;
+
+import dev.quorate.metadata.Credentials;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RevivedUsers;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The credentials that differ from what the operator has configured or revoked. Pure.
+final class CredentialProblems {
+    private static final String PASSWORD_FILE = "redis.password-file";
+
+    private static final String RESET =
+            "Run `quorate user reset-default --keep-rights`, which makes the file's password the"
+                    + " only one. Or remove that setting from all nodes, and restart them.";
+
+    private CredentialProblems() {}
+
+    static List<Problem> of(MetadataView view) {
+        List<Problem> all = new ArrayList<>();
+        switch (new Credentials(view.settings()).standing(view.topology().nodes())) {
+            case OPEN ->
+                    all.add(
+                            Problem.Kind.SECURITY_DIFFERS.critical(
+                                    PASSWORD_FILE,
+                                    "Clients need no password although redis.password-file is set:"
+                                            + " the Redis user default has the rule nopass.",
+                                    RESET));
+            case REPLACED ->
+                    all.add(
+                            Problem.Kind.SECURITY_DIFFERS.warning(
+                                    PASSWORD_FILE,
+                                    "The password in redis.password-file is not in force: the rules"
+                                            + " of the Redis user default do not have it.",
+                                    RESET));
+            case NOT_CONFIGURED, IN_FORCE, DISABLED -> {}
+        }
+        List<String> revived = RevivedUsers.in(view.settings());
+        if (!revived.isEmpty()) {
+            all.add(
+                    Problem.Kind.SECURITY_DIFFERS.critical(
+                            "users",
+                            "The recovery may have lost the removal or a new password of these users: %s."
+                                    .formatted(Evidence.names(revived)),
+                            "`quorate user list` marks them. Remove those that were revoked with"
+                                + " `quorate user remove NAME`, or replace their passwords. Then"
+                                + " run `quorate user confirm`."));
+        }
+        return all;
+    }
+}

@@ -141,19 +141,7 @@ public final class NodeAdmin implements AutoCloseable {
         BackupJobs backups = new BackupJobs(node, FileErrors::sentence, directory);
         node.health().host(new AdminFacts(directory, backups, clients, new ResourceUsage()));
         NodeViews views = new NodeViews(node, directory, backups, clients);
-        AdminRoutes routes =
-                new AdminRoutes(
-                        views,
-                        new AdminActions(node),
-                        new SecurityService(self, node.security()),
-                        new NodesService(self, node.membership()),
-                        new GroupsService(node),
-                        new PlacementService(node, directory),
-                        new BackupsService(backups),
-                        new UsersService(users),
-                        new UpgradeService(self, BuildVersion.current(), node.upgrade()),
-                        new ChecksService(node),
-                        new QueriesService(node));
+        AdminRoutes routes = routesOf(node, directory, views, backups, users);
         AdminPeers peers = new AdminPeers(node);
         HistoryService history = new HistoryService(node, peers);
         DoctorService doctor =
@@ -198,6 +186,23 @@ public final class NodeAdmin implements AutoCloseable {
                 new ArchiveFeed(
                         node.metadata()::view,
                         new ReplicaQueries(node::group, node.scheduler(), node.view().self())));
+    }
+
+    private static AdminRoutes routesOf(
+            Quorate node, Path directory, NodeViews views, BackupJobs backups, AdminUsers users) {
+        long self = node.view().self().value();
+        return new AdminRoutes(
+                views,
+                new AdminActions(node),
+                new SecurityService(self, node.security()),
+                new NodesService(self, node.membership()),
+                new GroupsService(node),
+                new PlacementService(node, directory),
+                new BackupsService(backups),
+                new UsersService(users),
+                new UpgradeService(self, BuildVersion.current(), node.upgrade()),
+                new ChecksService(node),
+                new QueriesService(node));
     }
 
     /// The changes of the cluster's keys or entities. The cluster must archive them, in a location

@@ -116,10 +116,9 @@ class InitCommandTest {
     }
 
     @Test
-    void aReplicationFactorThatWasLoweredToTheNumberOfNodesIsReported() {
+    void aClusterWithFewerNodesThanReplicasIsWarned() {
         assertThat(init(null)).isZero();
-        assertThat(printed.toString())
-                .contains("factor is 1 and stays so", "--replication-factor 3");
+        assertThat(printed.toString()).contains("no node may fail until there are three");
     }
 
     @Test
@@ -127,7 +126,7 @@ class InitCommandTest {
         assertThat(init(null, "--replication-factor", "16")).isEqualTo(1);
         assertThat(err.toString()).contains("a replication factor is 1..15, not 16");
         assertThat(init(null, "--replication-factor", "3")).isZero();
-        assertThat(printed.toString()).contains("Prepared cluster").doesNotContain("Warning");
+        assertThat(printed.toString()).contains("Prepared cluster");
     }
 
     @Test

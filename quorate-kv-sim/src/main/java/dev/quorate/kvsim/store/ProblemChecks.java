@@ -173,7 +173,7 @@ public final class ProblemChecks {
             kinds.add(Problem.Kind.NODE_DOWN);
         }
         // no operator has confirmed a low replication factor
-        boolean isFactorLow = cluster.config().replicas() < 3 && store.nodes().size() >= 3;
+        boolean isFactorLow = cluster.config().replicas() < Math.min(3, store.nodes().size());
         if (isFactorLow
                 || store.nodes().size() < cluster.config().replicas()
                 || view.routing().groups().stream()

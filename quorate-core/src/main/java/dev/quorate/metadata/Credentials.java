@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,11 +83,10 @@ public record Credentials(Map<String, String> settings) {
         return stored.isEmpty() ? closed(initial, published.isEmpty() ? own : published) : stored;
     }
 
-    /// Rules of `default` that were based on an earlier published hash, with the present one.
-    ///
-    /// @param used empty if none was published
-    public static String afterRotation(String rules, String used, String published) {
-        return used.isEmpty() ? closed(rules, published) : rotated(rules, used, published);
+    /// The premise of a change of `default` that is based on a published hash. A [#publication]
+    /// renews the version of that user, so the change's compare-and-set covers the premise.
+    public static Predicate<Map<String, String>> publishes(String hash) {
+        return settings -> new Credentials(settings).publishedHash().equals(hash);
     }
 
     /// The published hash; empty for none.

@@ -74,7 +74,9 @@ public final class ClientRecipes {
 
         @Override
         public void failed(CallEnd.NotApplied cause) {
-            throw cluster.unsafe(client.name + " gives up its announcement: " + cause);
+            if (!cause.code().equals("CLOSED")) {
+                throw cluster.unsafe(client.name + " gives up its announcement: " + cause);
+            }
         }
 
         @Override
@@ -97,8 +99,10 @@ public final class ClientRecipes {
 
                                         @Override
                                         public void ended(CallEnd.NotApplied cause) {
-                                            throw cluster.unsafe(
-                                                    client.name + " stops following: " + cause);
+                                            if (!cause.code().equals("CLOSED")) {
+                                                throw cluster.unsafe(
+                                                        client.name + " stops following: " + cause);
+                                            }
                                         }
                                     }));
         }

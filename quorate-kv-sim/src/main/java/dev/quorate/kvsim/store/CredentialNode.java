@@ -78,7 +78,8 @@ final class CredentialNode implements UserStore {
             } while (!swap(
                     name,
                     present.getOrDefault(name, ""),
-                    new Credentials(present).restored(name, saved)));
+                    new Credentials(present).restored(name, saved),
+                    new Credentials(present).publishedHash()));
         }
     }
 
@@ -90,13 +91,14 @@ final class CredentialNode implements UserStore {
                         /* keepsRights= */ false));
     }
 
-    private boolean swap(String name, String before, String after) {
+    private boolean swap(String name, String before, String after, String sharedHash) {
         MetadataView view = confirmed();
         MetadataEntry change =
                 SettingVersions.versioned(
                         new MetadataEntry.SetClusterSetting(name, after),
                         SettingVersions.of(name, view));
         return view.settings().getOrDefault(name, "").equals(before)
+                && Credentials.publishes(sharedHash).test(view.settings())
                 && (before.equals(after) || commit(change));
     }
 
@@ -135,8 +137,8 @@ final class CredentialNode implements UserStore {
     }
 
     @Override
-    public boolean replace(String name, String before, String after) {
-        return swap(PREFIX + name, before, after);
+    public boolean replace(String name, String before, String after, String sharedHash) {
+        return swap(PREFIX + name, before, after, sharedHash);
     }
 
     @Override

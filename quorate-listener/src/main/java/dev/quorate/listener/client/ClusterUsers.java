@@ -56,6 +56,11 @@ final class ClusterUsers implements UserStore {
     }
 
     @Override
+    public boolean replace(String name, String before, String after, String sharedHash) {
+        return settings.replace(PREFIX + name, before, after, Credentials.publishes(sharedHash));
+    }
+
+    @Override
     public void listen(Runnable listener) {
         var _ = settings.all().listen((_, _) -> listener.run());
     }

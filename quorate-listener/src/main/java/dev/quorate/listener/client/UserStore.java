@@ -43,6 +43,13 @@ public interface UserStore {
         return isCurrent;
     }
 
+    /// Like [#replace(String, String, String)], for rules that are based on this
+    /// [#sharedPasswordHash]. A publication that comes first would not find them, so it makes the
+    /// change fail.
+    default boolean replace(String name, String before, String after, String sharedHash) {
+        return sharedPasswordHash().equals(sharedHash) && replace(name, before, after);
+    }
+
     /// Calls a listener after each change.
     void listen(Runnable listener);
 

@@ -254,20 +254,7 @@ public final class Users {
                             + NAME_LENGTH_MAX
                             + " characters");
         }
-        String shared = store.sharedPasswordHash();
-        update(name, before -> changed(parsed(name, base(name, before, shared)), rules));
-        if (name.equals(DEFAULT)) {
-            followRotation(shared);
-        }
-    }
-
-    /// A rotation of the file that came just before the first rules has not found them.
-    private void followRotation(String used) throws RefusedException {
-        String shared = store.sharedPasswordHash();
-        if (!shared.equals(used)) {
-            update(DEFAULT, rules -> Credentials.afterRotation(rules, used, shared));
-            followRotation(shared);
-        }
+        update(name, (before, shared) -> changed(parsed(name, base(name, before, shared)), rules));
     }
 
     private String base(String name, String stored, String shared) {
@@ -278,7 +265,7 @@ public final class Users {
 
     private interface Change {
         /// The new rules of a user as text.
-        String after(String before) throws RefusedException;
+        String after(String before, String sharedHash) throws RefusedException;
     }
 
     /// Replaces the rules of a user, on the basis of the latest ones.
@@ -289,9 +276,10 @@ public final class Users {
         try {
             for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
                 String before = store.users().getOrDefault(name, "");
-                String after = change.after(before);
+                String shared = store.sharedPasswordHash();
+                String after = change.after(before, shared);
                 boolean isNothing = before.isEmpty() && after.isEmpty();
-                if (isNothing || store.replace(name, before, after)) {
+                if (isNothing || store.replace(name, before, after, shared)) {
                     load(); // the store may call its listener later
                     return before;
                 }
@@ -334,6 +322,6 @@ public final class Users {
     ///
     /// @return whether it existed
     public boolean delete(String name) throws RefusedException {
-        return !update(name, _ -> "").isEmpty();
+        return !update(name, (_, _) -> "").isEmpty();
     }
 }

@@ -89,7 +89,11 @@ public record SavedUsers(SortedMap<String, String> settings) {
             do {
                 present = cluster.all().now();
                 next = new Credentials(present).restored(name, settings);
-            } while (!cluster.replace(name, present.getOrDefault(name, ""), next));
+            } while (!cluster.replace(
+                    name,
+                    present.getOrDefault(name, ""),
+                    next,
+                    Credentials.publishes(new Credentials(present).publishedHash())));
             if (settings.containsKey(name) && !next.equals(settings.get(name))) {
                 kept.add(name);
             }

@@ -17,8 +17,10 @@ import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Unicode;
 import java.time.Duration;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /// Settings of the whole cluster: short texts that every node has in memory, and can watch.
 /// Thread-safe.
@@ -128,13 +130,28 @@ public final class SharedSettings {
     /// @throws RejectedException as for [#set]
     /// @throws UnknownException if group 0 does not answer in time
     public boolean replace(String name, String before, String after) {
-        requireUnicode(name, after);
-        return replace(metadata.forOneCall(), name, before, after);
+        return replace(name, before, after, _ -> true);
     }
 
-    private static boolean replace(MetadataClient call, String name, String before, String after) {
+    /// Like [#replace(String, String, String)], if the settings that the change is compared with
+    /// also pass a test.
+    ///
+    /// @hidden
+    public boolean replace(
+            String name, String before, String after, Predicate<Map<String, String>> premise) {
+        requireUnicode(name, after);
+        return replace(metadata.forOneCall(), name, before, after, premise);
+    }
+
+    private static boolean replace(
+            MetadataClient call,
+            String name,
+            String before,
+            String after,
+            Predicate<Map<String, String>> premise) {
         MetadataView view = call.current();
-        if (!view.settings().getOrDefault(name, "").equals(before)) {
+        if (!view.settings().getOrDefault(name, "").equals(before)
+                || !premise.test(view.settings())) {
             return false;
         }
         if (before.equals(after)) {
@@ -147,7 +164,7 @@ public final class SharedSettings {
                 && ClusterFeature.GUARDED_SETTINGS.isIn(view.version())) {
             // "absent" would also match after the setting was deleted and dropped meanwhile
             long _ = call.commit(SettingVersions.renewal(name, RegistryChange.ANY));
-            return replace(call, name, before, after);
+            return replace(call, name, before, after, premise);
         }
         MetadataEntry change = SettingVersions.versioned(new SetClusterSetting(name, after), seen);
         if (MetadataCodec.versionOf(change) > view.version()) {
@@ -161,7 +178,7 @@ public final class SharedSettings {
             if (refused.outcome().retry() != Retry.NEVER
                     && SettingVersions.of(name, call.view()) != seen) {
                 // the other change may have written the same value
-                return replace(call, name, before, after);
+                return replace(call, name, before, after, premise);
             }
             throw refused;
         }

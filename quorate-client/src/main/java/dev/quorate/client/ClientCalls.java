@@ -217,6 +217,11 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
         }
 
         @Override
+        public boolean isReplyToCall() {
+            return true;
+        }
+
+        @Override
         public <T> Optional<T> reason(Class<T> type) {
             return encoded.as(type);
         }

@@ -69,6 +69,10 @@ public record BackupManifest(
         if (ofMachines.contains("services") && ClusterFeature.EXACT_JSON.isIn(clusterVersion)) {
             formats.add("services of cluster version 7");
         }
+        if (ofMachines.contains(ExportRequest.ENTITIES)
+                && ClusterFeature.TASK_SCHEDULING.isIn(clusterVersion)) {
+            formats.add("entities of cluster version 7");
+        }
         return List.copyOf(formats);
     }
 

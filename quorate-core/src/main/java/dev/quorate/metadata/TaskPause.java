@@ -1,9 +1,14 @@
 package dev.quorate.metadata;
 
-/// The setting that keeps tasks from running until an operator resumes them (rule M13).
+import java.util.List;
+
+/// The settings that keep all tasks, or those of a class, from running until an operator resumes
+/// them (rules M13 and M19).
 public final class TaskPause {
     /// Its value names the cause.
     public static final String SETTING = "cluster.tasks.paused";
+
+    private static final String OF_CLASS = SETTING + ".";
 
     private TaskPause() {}
 
@@ -20,5 +25,29 @@ public final class TaskPause {
     /// The entry that resumes them.
     public static MetadataEntry end() {
         return after("");
+    }
+
+    /// Whether an operator has paused a class of tasks.
+    public static boolean hasClass(MetadataView view, String name) {
+        return !view.settings().getOrDefault(OF_CLASS + name, "").isEmpty();
+    }
+
+    /// The classes that an operator has paused.
+    public static List<String> classesIn(MetadataView view) {
+        return view.settings().keySet().stream()
+                .filter(key -> key.startsWith(OF_CLASS))
+                .map(key -> key.substring(OF_CLASS.length()))
+                .filter(name -> hasClass(view, name))
+                .toList();
+    }
+
+    /// The entry that pauses a class.
+    public static MetadataEntry ofClass(String name) {
+        return new MetadataEntry.SetClusterSetting(OF_CLASS + name, "an operator");
+    }
+
+    /// The entry that resumes a class.
+    public static MetadataEntry endOfClass(String name) {
+        return new MetadataEntry.SetClusterSetting(OF_CLASS + name, "");
     }
 }

@@ -172,7 +172,10 @@ public enum ClusterFeature {
     /// the commands and states of services. Before, these return changed.
     EXACT_JSON(ClusterVersion.V7),
     /// The removal of a deleted type's idempotency keys. Before, they stay until they expire.
-    DELETED_RESULTS(ClusterVersion.V7);
+    DELETED_RESULTS(ClusterVersion.V7),
+    /// Delays, queues, fairness keys, backoffs and pauses of tasks, and logged attempts after a
+    /// failover. Before, a write that delays or enqueues waits, and the others have no effect.
+    TASK_SCHEDULING(ClusterVersion.V7);
 
     private final int since;
 

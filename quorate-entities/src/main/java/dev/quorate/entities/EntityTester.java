@@ -1,10 +1,12 @@
 package dev.quorate.entities;
 
+import dev.quorate.boundary.UserCode;
 import dev.quorate.entities.machine.TestedOutbox;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityView;
 import dev.quorate.entity.LogTime;
+import dev.quorate.entity.Tasks;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.message.Message;
@@ -13,8 +15,10 @@ import dev.quorate.message.Write;
 import dev.quorate.node.call.EntityCall;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the handlers of entities without a cluster, on the production machine with its rows on the
@@ -26,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// counters.advance(Duration.ofHours(1)); // fires the timers that are due
 /// ```
 ///
-/// Messages and tasks stay in their outboxes until the test calls [#deliver] or [#finish].
+/// Messages and tasks stay in their outboxes until the test calls [#deliver], [#run] or [#finish].
+/// Delayed ones also wait for [#advance].
 ///
 /// @param <S> the value of the entities
 public final class EntityTester<S> {
@@ -49,6 +54,12 @@ public final class EntityTester<S> {
     /// @param type of the entity that has started it
     /// @param key of that entity
     public record Started(String type, String key, String id, Object task) {}
+
+    /// A message or task that waits for its time.
+    ///
+    /// @param type of the message's target, or of the entity that has started the task
+    /// @param key of that entity
+    public record Delayed(String type, String key, String id, Object content, Instant time) {}
 
     private EntityTester(Entity<S> type, TestedLog log) {
         this.type = type;
@@ -121,11 +132,61 @@ public final class EntityTester<S> {
                 .toList();
     }
 
-    /// The tasks of all entities that have not ended, the oldest first.
+    /// The tasks of all entities that may run, or wait for a retry, the oldest first.
     public List<Started> started() {
-        return log.outbox.tasks().stream()
-                .map(one -> new Started(one.type(), one.key(), one.taskId(), one.content()))
+        return log.outbox.tasks().stream().map(EntityTester::startedOf).toList();
+    }
+
+    /// The tasks that wait behind the first one of an entity's queue, in their order.
+    public List<Started> queued(String key, String queue) {
+        return log.outbox.queued().stream()
+                .filter(one ->
+                        one.type().equals(type.name())
+                                && one.key().equals(key)
+                                && one.queue().equals(queue))
+                .map(EntityTester::startedOf)
                 .toList();
+    }
+
+    private static Started startedOf(TestedOutbox.Item task) {
+        return new Started(task.type(), task.key(), task.id(), task.content());
+    }
+
+    /// The messages and tasks of all entities that wait for their time, the earliest first.
+    public List<Delayed> delayed() {
+        return log.outbox.delayed().stream()
+                .map(one ->
+                        new Delayed(
+                                one.type(),
+                                one.key(),
+                                one.id(),
+                                one.content(),
+                                LogTime.instant(one.dueMicros())))
+                .toList();
+    }
+
+    /// Runs the tasks that are due and have one of these handlers, and those that they cause, on
+    /// this thread and without a timeout. As on a node, one that fails follows its retry policy:
+    /// see [#advance].
+    ///
+    /// @return the exceptions of the tasks that have failed
+    /// @throws EntityException if the handler of a result or refusal has thrown, or an item is
+    ///   parked or kept aside
+    public List<Throwable> run(Tasks tasks) {
+        List<Throwable> thrown = new ArrayList<>();
+        UserCode code = UserCode.of((_, cause) -> thrown.add(cause));
+        requireNoFailure(
+                "the end of a task",
+                item -> item.retryMicros() == Long.MAX_VALUE || item.isQueueOfMessages(),
+                () -> {
+                    for (int left = DELIVERIES_MAX; log.outbox.runOne(tasks, code); left--) {
+                        if (left == 0) {
+                            throw new IllegalStateException(
+                                    "tasks start or retry each other without end");
+                        }
+                    }
+                });
+        return thrown;
     }
 
     /// Delivers all messages that are due, and those that they cause.
@@ -162,10 +223,15 @@ public final class EntityTester<S> {
     }
 
     private static TestedOutbox.Item itemOf(Started task) {
-        return new TestedOutbox.Item(task.type(), task.key(), task.task(), task.id());
+        return new TestedOutbox.Item(task.type(), task.key(), task.task(), task.id(), 0, "");
     }
 
     private void requireNoFailure(String what, Runnable step) {
+        requireNoFailure(what, _ -> true, step);
+    }
+
+    /// @param isUnexpected tests the items that have failed in this step
+    private void requireNoFailure(String what, Predicate<OutboxItem> isUnexpected, Runnable step) {
         log.failures.clear();
         List<OutboxItem> before = log.outbox.failing();
         step.run();
@@ -176,9 +242,11 @@ public final class EntityTester<S> {
                     log.failures.getFirst());
         }
         for (OutboxItem item : log.outbox.failing()) {
-            if (before.stream()
-                    .noneMatch(one ->
-                            one.id().equals(item.id()) && one.attempts() == item.attempts())) {
+            if (isUnexpected.test(item)
+                    && before.stream()
+                            .noneMatch(one ->
+                                    one.id().equals(item.id())
+                                            && one.attempts() == item.attempts())) {
                 throw new EntityException(
                         EntityException.Kind.HANDLER_FAILED,
                         "%s of entity %s, key %s: %s"

@@ -123,6 +123,23 @@ class WaitingShapesTest {
         }
     }
 
+    @Test
+    void theMessagesOfADeletedTypeStillReachAnother() {
+        Entity<Long> open =
+                Entity.of("ledger", 0L)
+                        .onWrite(
+                                Before.Book.class,
+                                (own, book) -> own.set(own.get() + book.price()));
+        try (Quorate node = start(Entities.of(LEDGER).retire("order"))) {
+            deleteAll(node, "order");
+            assertThat(kindsIn(node)).containsExactly("message.ledger");
+        }
+        try (Quorate node = start(Entities.of(open))) {
+            await().atMost(LIMIT).until(() -> kindsIn(node).isEmpty());
+            assertThat(node.entity(open, "main").ask(new Before.Book(0))).isEqualTo(2 * 1999);
+        }
+    }
+
     private static List<String> kindsIn(Quorate node) {
         return node.entityClient().outbox().orElseThrow().backlog().stream()
                 .map(OutboxReport.Backlog::kind)

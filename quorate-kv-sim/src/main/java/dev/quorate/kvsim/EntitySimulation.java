@@ -2,6 +2,10 @@ package dev.quorate.kvsim;
 
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.entity.RetryLater;
+import dev.quorate.entity.RetryPolicy;
+import dev.quorate.entity.Task;
+import dev.quorate.entity.TaskHandler;
 import dev.quorate.entity.Tasks;
 import dev.quorate.kvsim.entities.SimEntities;
 import dev.quorate.message.Message;
@@ -14,6 +18,8 @@ import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.Violation;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Function;
@@ -36,6 +42,7 @@ public final class EntitySimulation {
     private static final String SEED = "quorate.seed";
     private static final long TASK_NANOS_MAX = 50_000_000;
     private static final int FAILURES_MAX = 3;
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
 
     private final Entities before;
     private final Entities after;
@@ -64,11 +71,12 @@ public final class EntitySimulation {
         void next(Client client);
 
         /// Checks the end of the run, when all operations have returned, all messages are
-        /// delivered, and all tasks have ended.
+        /// delivered, and all tasks have ended. Delayed ones have had ten seconds to become due.
         void check(Client client);
 
         /// The handlers of the tasks, which may use the model in the place of other systems. The
         /// simulation lets some attempts fail before they run, and repeats others after they have.
+        /// It shortens backoffs to a second.
         default Tasks tasks() {
             return Tasks.of();
         }
@@ -159,23 +167,42 @@ public final class EntitySimulation {
         for (Tasks.Definition one : own.byName().values()) {
             all =
                     all.on(
-                            one.type(),
-                            one.concurrency(),
-                            one.timeout(),
-                            (task, input) -> {
-                                scheduler.sleep(program.random.nextLong(TASK_NANOS_MAX));
-                                boolean mayFail = task.attempt() <= FAILURES_MAX;
-                                if (mayFail && program.random.chance(0.15)) {
-                                    throw new IOException("a simulated failure before the task");
-                                }
-                                Write<?> result = one.handler().run(task, input);
-                                if (mayFail && program.random.chance(0.15)) {
-                                    throw new IOException("a simulated failure after the task");
-                                }
-                                return result;
-                            });
+                                    one.type(),
+                                    one.concurrency(),
+                                    one.timeout(),
+                                    (task, input) -> {
+                                        scheduler.sleep(program.random.nextLong(TASK_NANOS_MAX));
+                                        boolean mayFail = task.attempt() <= FAILURES_MAX;
+                                        if (mayFail && program.random.chance(0.15)) {
+                                            throw new IOException(
+                                                    "a simulated failure before the task");
+                                        }
+                                        Write<?> result = runSoon(one.handler(), task, input);
+                                        if (mayFail && program.random.chance(0.15)) {
+                                            throw new IOException(
+                                                    "a simulated failure after the task");
+                                        }
+                                        return result;
+                                    })
+                            .withRetry(one.type(), shortened(one.handler().retryPolicy()))
+                            .withFairness(one.type(), one.handler()::fairnessKey);
         }
         return all;
+    }
+
+    /// A run cannot last for the hours that real backoffs take.
+    private static RetryPolicy shortened(RetryPolicy policy) {
+        Duration first = Collections.min(List.of(policy.delayAfter(1), BACKOFF_MAX));
+        return RetryPolicy.backoff(first, BACKOFF_MAX).withAttempts(policy.attempts());
+    }
+
+    private static @Nullable Write<?> runSoon(TaskHandler<Object> handler, Task task, Object input)
+            throws Exception {
+        try {
+            return handler.run(task, input);
+        } catch (RetryLater later) {
+            throw new RetryLater(String.valueOf(later.getMessage()), BACKOFF_MAX);
+        }
     }
 
     private void play(SimCluster cluster) {

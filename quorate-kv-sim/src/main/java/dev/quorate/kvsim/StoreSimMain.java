@@ -38,6 +38,7 @@ public final class StoreSimMain {
                         EntityScenario.values(),
                         EffectScenario.values(),
                         MessageScenario.values(),
+                        TaskScenario.values(),
                         IndexScenario.values(),
                         ClientScenario.values())
                 .flatMap(Stream::of)

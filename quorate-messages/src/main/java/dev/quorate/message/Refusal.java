@@ -42,4 +42,11 @@ public class Refusal extends RuntimeException implements CallFailure {
     public Retry retry() {
         return Retry.NEVER;
     }
+
+    /// Whether it is the reply to a call, and was not created by this program's own code.
+    ///
+    /// @hidden
+    public boolean isReplyToCall() {
+        return false;
+    }
 }

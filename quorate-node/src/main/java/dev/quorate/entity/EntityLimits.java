@@ -3,6 +3,8 @@ package dev.quorate.entity;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Limits;
 import dev.quorate.types.Unicode;
+import java.time.Duration;
+import java.time.Instant;
 
 /// The limits of entities. They count bytes, and never time, so all replicas agree (rule K5).
 public final class EntityLimits {
@@ -36,6 +38,9 @@ public final class EntityLimits {
 
     /// The size of these items.
     public static final int OUTBOX_BYTES = 16 << 20;
+
+    /// The longest delay of a message, a task or a retry: 100 years.
+    public static final Duration DELAY_MAX = Duration.ofDays(36_525);
 
     /// Most digits of a number in a message or query, and its largest scale in either direction.
     public static final int NUMBER_DIGITS = 1_000;
@@ -73,5 +78,15 @@ public final class EntityLimits {
                     what + " has half of a surrogate pair: use valid Unicode");
         }
         return encoded;
+    }
+
+    /// Refuses a time that is too far ahead, as milliseconds are when they are taken for seconds.
+    ///
+    /// @hidden
+    public static void requireWithinReach(Instant time, Instant now) {
+        if (time.isAfter(now.plus(DELAY_MAX))) {
+            throw new IllegalArgumentException(
+                    "the time " + time + " is more than 100 years ahead: check its unit");
+        }
     }
 }

@@ -12,6 +12,7 @@ public interface Task {
     /// The key of that entity.
     String key();
 
-    /// 1, plus the number of failures that were recorded. A crash records none.
+    /// 1, plus the number of earlier attempts: those that have failed, and those that never ended.
+    /// A new leader cannot know whether a task that was due had begun, and counts it as if it had.
     int attempt();
 }

@@ -1,12 +1,17 @@
 package dev.quorate.entity;
 
+import dev.quorate.message.Write;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The handlers of the tasks that entities start. Every node registers the same ones: see
 /// [dev.quorate.node.Quorate#register(Tasks)]. Immutable.
@@ -29,6 +34,22 @@ public final class Tasks {
         /// Stored with each task.
         public String name() {
             return type.getSimpleName();
+        }
+    }
+
+    private record Configured(
+            TaskHandler<Object> code,
+            RetryPolicy retryPolicy,
+            Function<Object, @Nullable String> key)
+            implements TaskHandler<Object> {
+        @Override
+        public @Nullable Write<?> run(Task task, Object input) throws Exception {
+            return code.run(task, input);
+        }
+
+        @Override
+        public @Nullable String fairnessKey(Object input) {
+            return key.apply(input);
         }
     }
 
@@ -68,8 +89,47 @@ public final class Tasks {
                         type,
                         concurrency,
                         timeout,
-                        (task, input) -> handler.run(task, type.cast(input)));
+                        new Configured(
+                                (task, input) -> handler.run(task, type.cast(input)),
+                                Objects.requireNonNull(
+                                        handler.retryPolicy(), "a handler needs a retry policy"),
+                                input -> handler.fairnessKey(type.cast(input))));
         return and(new Tasks(Map.of(EntityType.requireName(added.name()), added), Set.of()));
+    }
+
+    /// Sets when the tasks of a class run again after a failure, and how often. It follows the
+    /// class's handler.
+    public Tasks withRetry(Class<?> type, RetryPolicy policy) {
+        Objects.requireNonNull(policy, "policy");
+        return configure(type, old -> new Configured(old, policy, old::fairnessKey));
+    }
+
+    /// Lets the tasks of a class take turns by a key, such as the tenant, and not by their entity.
+    /// It follows the class's handler.
+    ///
+    /// @param key see [TaskHandler#fairnessKey]
+    public <T> Tasks withFairness(Class<T> type, Function<? super T, @Nullable String> key) {
+        Objects.requireNonNull(key, "key");
+        return configure(
+                type,
+                old ->
+                        new Configured(
+                                old, old.retryPolicy(), input -> key.apply(type.cast(input))));
+    }
+
+    private Tasks configure(Class<?> type, UnaryOperator<TaskHandler<Object>> change) {
+        Definition old = byName.get(type.getSimpleName());
+        if (old == null || !old.type().equals(type)) {
+            throw new IllegalArgumentException(
+                    "the task %s has no handler yet: call on(%1$s.class, handler) first"
+                            .formatted(type.getSimpleName()));
+        }
+        Map<String, Definition> all = new TreeMap<>(byName);
+        all.put(
+                old.name(),
+                new Definition(
+                        type, old.concurrency(), old.timeout(), change.apply(old.handler())));
+        return new Tasks(all, allowed);
     }
 
     /// These handlers and further ones.
@@ -90,7 +150,8 @@ public final class Tasks {
     /// Accepts a change of a task's class that the node would refuse, because no such task waits,
     /// or you know that this program reads those that do correctly.
     ///
-    /// @param path as in the refusal, such as `task Charge.price`
+    /// @param path as in the refusal, such as `task Charge.price`. It admits one change; a later
+    ///   one of that path needs a new spelling, such as `task Charge.price#2`
     public Tasks allowChange(String path) {
         return and(new Tasks(Map.of(), Set.of(path)));
     }

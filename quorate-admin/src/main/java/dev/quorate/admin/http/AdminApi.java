@@ -222,6 +222,38 @@ public final class AdminApi {
                     NoFields.class,
                     OutboxService.ChangedDocument.class,
                     "Lets tasks run after a restore or recovery");
+    public static final AdminRoute<AdminRequests.OutboxBulk, OutboxService.BulkDocument>
+            OUTBOX_RETRY_ALL =
+                    post(
+                            "/v1/outbox/retry-all",
+                            ADMIN,
+                            AdminRequests.OutboxBulk.class,
+                            OutboxService.BulkDocument.class,
+                            "Tries many failing items again now, except parked tasks");
+    public static final AdminRoute<AdminRequests.OutboxBulk, OutboxService.BulkDocument>
+            OUTBOX_DROP_ALL =
+                    post(
+                            "/v1/outbox/drop-all",
+                            ADMIN,
+                            AdminRequests.OutboxBulk.class,
+                            OutboxService.BulkDocument.class,
+                            "Removes many items");
+    public static final AdminRoute<AdminRequests.TaskClass, OutboxService.ChangedDocument>
+            OUTBOX_PAUSE_CLASS =
+                    post(
+                            "/v1/outbox/pause-class",
+                            ADMIN,
+                            AdminRequests.TaskClass.class,
+                            OutboxService.ChangedDocument.class,
+                            "Lets no further task of a class begin");
+    public static final AdminRoute<AdminRequests.TaskClass, OutboxService.ChangedDocument>
+            OUTBOX_RESUME_CLASS =
+                    post(
+                            "/v1/outbox/resume-class",
+                            ADMIN,
+                            AdminRequests.TaskClass.class,
+                            OutboxService.ChangedDocument.class,
+                            "Lets the tasks of a paused class run");
 
     public static final AdminRoute<NoFields, LocksService.LocksDocument> LOCKS =
             get(

@@ -2,6 +2,7 @@ package dev.quorate.admin.http;
 
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import dev.quorate.admin.backup.RestorePoint;
+import dev.quorate.entity.wire.OutboxFilter;
 import dev.quorate.node.config.Settings;
 import dev.quorate.node.config.TimeText;
 import dev.quorate.node.objects.TargetAddress;
@@ -66,7 +67,30 @@ public final class AdminRequests {
             @Doc("only senders of this type") @Nullable String type,
             @Doc("only senders with this key") @Nullable String key,
             @Doc("only items that fail, or wait for an operator") @Nullable Boolean failing,
-            @Doc("items to list; 100 by default") @Nullable Integer limit) {}
+            @Doc("items to list; 100 by default") @Nullable Integer limit,
+            @Doc("only tasks and messages of this class") @Nullable String what,
+            @Doc("only items whose last error contains this text") @Nullable String error,
+            @Doc("only items that are kept aside") @Nullable Boolean aside) {
+        OutboxFilter filter() {
+            return new OutboxFilter(
+                    type,
+                    key,
+                    what,
+                    error,
+                    Boolean.TRUE.equals(failing),
+                    Boolean.TRUE.equals(aside));
+        }
+    }
+
+    /// Body of [AdminApi#OUTBOX_RETRY_ALL] and [AdminApi#OUTBOX_DROP_ALL].
+    public record OutboxBulk(
+            @Doc(value = "the items, as they are listed; without a limit", required = true)
+                    @Nullable OutboxSelection selection,
+            @Doc("`next` of the previous reply; 0 by default") @Nullable Integer from) {}
+
+    /// Body of [AdminApi#OUTBOX_PAUSE_CLASS] and [AdminApi#OUTBOX_RESUME_CLASS].
+    public record TaskClass(
+            @Doc(value = "simple name of the class", required = true) @Nullable String name) {}
 
     /// Body of [AdminApi#OUTBOX_RETRY] and [AdminApi#OUTBOX_DROP].
     public record OutboxItemSelection(

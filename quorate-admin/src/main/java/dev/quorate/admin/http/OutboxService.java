@@ -1,14 +1,17 @@
 package dev.quorate.admin.http;
 
 import dev.quorate.entity.LogTime;
+import dev.quorate.entity.wire.OutboxFilter;
 import dev.quorate.entity.wire.OutboxHost;
 import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
+import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The messages and tasks of an application's entities over HTTP.
@@ -23,13 +26,24 @@ public final class OutboxService implements HttpService {
     /// @param oldest for each type of senders, its oldest item that fails or waits for an operator
     /// @param paused why tasks wait to be resumed; empty if they run, or there are none
     /// @param unknown why the figures are missing; otherwise empty
+    /// @param pausedClasses the classes of tasks that an operator has paused
     public record OutboxDocument(
-            List<OutboxBacklog> backlog, List<ListedItem> oldest, String paused, String unknown) {}
+            List<OutboxBacklog> backlog,
+            List<ListedItem> oldest,
+            String paused,
+            String unknown,
+            List<String> pausedClasses) {
+        /// A node of an earlier release names no classes.
+        public OutboxDocument {
+            pausedClasses = Objects.requireNonNullElse(pausedClasses, List.of());
+        }
+    }
 
     /// The items of one kind. A moving vShard may count twice.
     ///
     /// @param type of the senders
-    /// @param kind `message.` and a type of targets, `task.` and a class of tasks, or `aside`
+    /// @param kind `message.` and a type of targets, `task.` and a class of tasks, `queued`,
+    ///   `delayed` or `aside`
     public record OutboxBacklog(String type, String kind, long count, long bytes) {}
 
     /// A task, a queue of messages to one entity, or an item that is kept aside.
@@ -38,7 +52,7 @@ public final class OutboxService implements HttpService {
     /// @param key of the sender
     /// @param what the class of the task, or of the first message
     /// @param count of a queue's messages; otherwise 1
-    /// @param retry the time of the next attempt; null if it waits for an operator
+    /// @param retry the time of the next attempt; null if it waits for an operator, or in its queue
     /// @param error of the last attempt; empty for none
     public record ListedItem(
             String type,
@@ -69,6 +83,13 @@ public final class OutboxService implements HttpService {
     /// Some items, sorted by their age.
     public record ItemsDocument(List<ListedItem> items) {}
 
+    /// One part of a change in bulk.
+    ///
+    /// @param items those that were changed
+    /// @param skipped how many of the selected items must not be changed in bulk
+    /// @param next where a further request continues; null at the end
+    public record BulkDocument(List<ListedItem> items, int skipped, @Nullable Integer next) {}
+
     /// Whether a request has found its item, or tasks that were paused.
     public record ChangedDocument(boolean changed) {}
 
@@ -84,12 +105,18 @@ public final class OutboxService implements HttpService {
         AdminApi.OUTBOX_RETRY.serve(rules, (_, body) -> change(body, /* drops= */ false));
         AdminApi.OUTBOX_DROP.serve(rules, (_, body) -> change(body, /* drops= */ true));
         AdminApi.OUTBOX_RESUME.serve(rules, (_, _) -> resume());
+        AdminApi.OUTBOX_RETRY_ALL.serve(rules, (_, body) -> changeAll(body, outbox()::retryAll));
+        AdminApi.OUTBOX_DROP_ALL.serve(rules, (_, body) -> changeAll(body, outbox()::dropAll));
+        AdminApi.OUTBOX_PAUSE_CLASS.serve(
+                rules, (_, body) -> setPaused(body, /* isPaused= */ true));
+        AdminApi.OUTBOX_RESUME_CLASS.serve(
+                rules, (_, body) -> setPaused(body, /* isPaused= */ false));
     }
 
     private OutboxDocument summary() {
         OutboxHost outbox = node.entityClient().outbox().orElse(null);
         if (outbox == null) {
-            return new OutboxDocument(List.of(), List.of(), "", "");
+            return new OutboxDocument(List.of(), List.of(), "", "", List.of());
         }
         try {
             List<OutboxReport.Backlog> backlog = outbox.backlog();
@@ -105,10 +132,15 @@ public final class OutboxService implements HttpService {
                             ? List.of()
                             : outbox.oldestFailures().stream().map(ListedItem::of).toList(),
                     hasTasks ? outbox.pause() : "",
-                    "");
+                    "",
+                    outbox.pausedClasses());
         } catch (RejectedException failure) {
             return new OutboxDocument(
-                    List.of(), List.of(), outbox.pause(), failure.outcome().sentence());
+                    List.of(),
+                    List.of(),
+                    outbox.pause(),
+                    failure.outcome().sentence(),
+                    outbox.pausedClasses());
         }
     }
 
@@ -128,12 +160,7 @@ public final class OutboxService implements HttpService {
         return new ItemsDocument(
                 EntitiesService.attempt(
                                 "The items cannot be listed",
-                                () ->
-                                        outbox.items(
-                                                which.type(),
-                                                which.key(),
-                                                Boolean.TRUE.equals(which.failing()),
-                                                limit))
+                                () -> outbox.items(which.filter(), limit))
                         .stream()
                         .map(ListedItem::of)
                         .toList());
@@ -163,6 +190,47 @@ public final class OutboxService implements HttpService {
                             boolean wasPaused = !outbox.pause().isEmpty();
                             outbox.resume();
                             return wasPaused;
+                        }));
+    }
+
+    private static BulkDocument changeAll(
+            AdminRequests.OutboxBulk which,
+            BiFunction<OutboxFilter, Integer, OutboxHost.Bulk> change)
+            throws IOException {
+        AdminRequests.OutboxSelection selection = which.selection();
+        int from = Objects.requireNonNullElse(which.from(), 0);
+        if (selection == null || selection.limit() != null || from < 0 || from >= VShardId.COUNT) {
+            throw new IOException(
+                    "A change in bulk needs a \"selection\" without a \"limit\", and as \"from\""
+                            + " the \"next\" of the previous reply.");
+        }
+        OutboxHost.Bulk done =
+                EntitiesService.attempt(
+                        "Not all items are changed", () -> change.apply(selection.filter(), from));
+        return new BulkDocument(
+                done.changed().stream().map(ListedItem::of).toList(),
+                done.skipped(),
+                done.nextVShard() < VShardId.COUNT ? done.nextVShard() : null);
+    }
+
+    private ChangedDocument setPaused(AdminRequests.TaskClass which, boolean isPaused)
+            throws IOException {
+        String name = which.name();
+        if (name == null) {
+            throw new IOException("A class needs its \"name\".");
+        }
+        OutboxHost outbox = outbox();
+        return new ChangedDocument(
+                EntitiesService.attempt(
+                        isPaused ? "The class is not paused" : "The class is not resumed",
+                        () -> {
+                            boolean wasPaused = outbox.pausedClasses().contains(name);
+                            if (isPaused) {
+                                outbox.pauseClass(name);
+                            } else {
+                                outbox.resumeClass(name);
+                            }
+                            return wasPaused != isPaused;
                         }));
     }
 }

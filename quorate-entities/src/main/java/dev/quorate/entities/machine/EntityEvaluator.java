@@ -9,6 +9,7 @@ import dev.quorate.effect.Revision;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.kv.engine.RowSource;
+import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.Keyspace;
@@ -23,6 +24,7 @@ import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +57,10 @@ final class EntityEvaluator implements EffectEvaluator {
 
     /// The core answers a request a little before its deadline.
     private static final long DEADLINE_MARGIN_NANOS = 100_000_000;
+
+    /// A term's first work may be an item that has just become due. No crashed leader has begun it,
+    /// because a failover takes longer than this.
+    private static final long FAILOVER_MICROS_MIN = 100_000;
 
     private static final int TIMERS_MAX = 512;
     private static final long TIMER_LIMIT_NANOS = 30_000_000_000L;
@@ -104,7 +110,8 @@ final class EntityEvaluator implements EffectEvaluator {
         }
     }
 
-    private record Timer(EntityName name) implements Work {}
+    /// @param previous for a delayed item, the one before it in its slot and round; otherwise null
+    private record Timer(EntityName name, @Nullable EntityName previous) implements Work {}
 
     private record FindTimers() implements Work {}
 
@@ -151,6 +158,12 @@ final class EntityEvaluator implements EffectEvaluator {
         if (batch.term() != term) {
             reset();
             term = batch.term();
+            keys().entities()
+                    .outbox()
+                    .beginTerm(
+                            Math.max(
+                                    keys().status().stampMicros() + 1,
+                                    batch.logMicros() - FAILOVER_MICROS_MIN));
         }
         if (!batch.discarded().isEmpty()) {
             overlay.discard(batch.discarded());
@@ -229,10 +242,13 @@ final class EntityEvaluator implements EffectEvaluator {
         dispatchOutboxes();
         isFiring = true;
         queue.addFirst(TIMERS, new EndTimers());
-        keys().entities()
-                .allDue(nextMicros, TIMERS_MAX * share)
-                .reversed()
-                .forEach(name -> queue.addFirst(TIMERS, new Timer(name)));
+        List<Timer> timers = new ArrayList<>();
+        Map<Integer, EntityName> lastDelayed = new HashMap<>();
+        for (EntityName name : keys().entities().allDue(nextMicros, TIMERS_MAX * share)) {
+            timers.add(
+                    new Timer(name, name.isDelayed() ? lastDelayed.put(name.slot(), name) : null));
+        }
+        timers.reversed().forEach(timer -> queue.addFirst(TIMERS, timer));
     }
 
     private void endTimers() {
@@ -247,7 +263,9 @@ final class EntityEvaluator implements EffectEvaluator {
         int slot = name.slot();
         if (!blocked.containsKey(slot)
                 && keys().entities().isFree(slot)
-                && timerOf(name) <= nextMicros) {
+                && timerOf(name) <= nextMicros
+                // that one may have met a lock, and must not be overtaken (rule M4)
+                && (timer.previous() == null || timerOf(timer.previous()) == Cell.NEVER)) {
             start(timer, name, "the timer of entity " + name.type(), nowNanos + TIMER_LIMIT_NANOS);
         }
     }
@@ -287,7 +305,7 @@ final class EntityEvaluator implements EffectEvaluator {
             queue.addFirst(
                     message.callerId(),
                     new Message(input, message.request(), message.caller(), nextMicros));
-            queue.addFirst(message.callerId(), new Timer(name));
+            queue.addFirst(message.callerId(), new Timer(name, null));
         } else {
             start(message, name, whatOf(message.request()), input.deadlineNanos());
         }
@@ -463,7 +481,7 @@ final class EntityEvaluator implements EffectEvaluator {
                 long bytes = encoded.command().length() + (long) encoded.parts().size() * partBytes;
                 overlay.add(effect, input == null ? Bytes.EMPTY : input.session(), rows, bytes);
                 nextMicros = Math.max(nextMicros, effect.revision().micros() + 1);
-                effect.slots().forEach(slot -> node.rests().wrote(slot.number()));
+                effect.slots().forEach(slot -> node.throttle().wrote(slot.number()));
                 results.add(encoded);
             }
         }

@@ -10,6 +10,7 @@ import dev.quorate.entity.EntityView;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.kv.engine.RowSource;
+import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.EntityRows;
 import dev.quorate.kv.keyspace.KeyMarks;
 import dev.quorate.kv.keyspace.Keyspace;
@@ -43,6 +44,7 @@ public final class EntityMachine extends RowMachine
     private final EntityEvaluator evaluator;
     private final Consumer<EntityMachine> onClose;
     private volatile List<OutboxItem> oldestFailures = List.of();
+    private volatile List<EntityName> fullOutboxes = List.of();
     private @Nullable GroupTables tables;
     private @Nullable KeyMarks marks;
     private int share = 1;
@@ -222,14 +224,21 @@ public final class EntityMachine extends RowMachine
         return oldestFailures;
     }
 
+    /// For each type of senders, the mark of one outbox that is almost full, after the last batch.
+    /// Any thread.
+    List<EntityName> fullOutboxes() {
+        return fullOutboxes;
+    }
+
     /// The lane asks this after each batch.
     @Override
     public long tickAtMicros() {
         EntityRows rows = keys().entities();
         oldestFailures =
-                rows.outbox().oldestFailures().stream()
+                rows.outbox().oldestMarks(EntityName.FAILING).stream()
                         .flatMap(mark -> OutboxLayout.describe(mark, rows::head).stream())
                         .toList();
+        fullOutboxes = rows.outbox().oldestMarks(EntityName.FULL);
         return super.tickAtMicros();
     }
 

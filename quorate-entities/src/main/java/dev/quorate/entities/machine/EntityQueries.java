@@ -7,6 +7,7 @@ import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.GroupState;
+import dev.quorate.query.NodeOperation;
 import dev.quorate.query.ScanOperation;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -128,7 +130,22 @@ final class EntityQueries {
         }
     }
 
+    private record ProcessId(
+            String name, Codec<Long> requests, Codec<Long> results, LongSupplier id)
+            implements NodeOperation<Long, Long> {
+        @Override
+        public Long run(Long request, Budget budget) {
+            return id.getAsLong();
+        }
+    }
+
     private EntityQueries() {}
+
+    /// Gives [NodeHandlers#process]; the request is ignored.
+    static NodeOperation<Long, Long> process(NodeHandlers node) {
+        return new ProcessId(
+                "quorate.entities.process", Formats.LONG, Formats.LONG, node.process()::get);
+    }
 
     private static GatherOperation<FrozenEntities, Long, List<Bytes>> ofMachines(
             String name, Function<EntityMachine, Stream<Bytes>> values) {

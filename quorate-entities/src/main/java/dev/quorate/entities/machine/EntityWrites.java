@@ -52,7 +52,7 @@ final class EntityWrites {
         this.store = store;
         this.place = place;
         this.notes = notes;
-        outbox = new OutboxRows(store);
+        outbox = new OutboxRows(store, handlers);
     }
 
     /// For deliveries and results, or two full outboxes would wait for each other (rule M9).
@@ -200,13 +200,10 @@ final class EntityWrites {
                     "the handler stores a field of version %d of entity %s, which is not active yet: complete the rollout, or let the handler ask isActive(%d) first"
                             .formatted(next.version(), name.type(), next.version()));
         }
-        if (handle.outgoing.awaitsHandlers()) {
-            return rejection(
-                    Outcome.Code.UNSUPPORTED,
-                    "the handler starts a task on a node that has registered none: call register"
-                            + " with Tasks on every node");
+        if (!handle.outgoing.obstacle().isEmpty()) {
+            return rejection(Outcome.Code.UNSUPPORTED, handle.outgoing.obstacle());
         }
-        boolean sends = !handle.outgoing.entries().isEmpty();
+        boolean sends = !handle.outgoing.items().isEmpty();
         if (sends && limitsOutbox && outbox.isFull(name, handle.outgoing)) {
             return rejection(
                     Outcome.Code.OVERLOADED,
@@ -279,12 +276,14 @@ final class EntityWrites {
         }
     }
 
-    /// Fires a timer that is due, or removes a result that has expired.
+    /// Fires a timer that is due, activates a delayed item, or removes a result that has expired.
     void fireTimer(EntityName name, long micros) {
         EntityHead head = store.head(name);
         usedBytes += Objects.requireNonNullElse(head.value(), Bytes.EMPTY).length();
         if (name.isResult()) {
             store.replace(name, head, EntityHead.ABSENT);
+        } else if (name.isDelayed()) {
+            outbox.activate(name, micros);
         } else {
             var _ = fire(name, head, micros);
         }
@@ -358,6 +357,9 @@ final class EntityWrites {
     /// @return the entity afterwards
     EntityHead postpone(EntityName name, long micros, EntityException error) {
         EntityHead head = store.head(name);
+        if (name.isInternal()) {
+            return head; // it runs no handler, so it stays due
+        }
         EntityName row = name.failedTimer();
         EntityHead earlier = store.head(row);
         TimerFailure failure =

@@ -173,16 +173,37 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         NodeOutbox running = outbox;
         return running == null
                 ? OutboxReport.NONE
-                : running.report(NodeOutbox.backlogIn(sizes), List.copyOf(failing.values()));
+                : running.report(
+                        OutboxOperations.backlogIn(sizes),
+                        List.copyOf(failing.values()),
+                        fullOutboxes(sizes));
+    }
+
+    private List<OutboxReport.Full> fullOutboxes(SortedMap<String, EntitySize> sizes) {
+        Map<String, OutboxReport.Full> byType = new TreeMap<>();
+        machines.stream()
+                .flatMap(machine -> machine.fullOutboxes().stream())
+                .forEach(mark -> {
+                    EntitySize marks = sizes.get(mark.type());
+                    if (marks != null) {
+                        byType.putIfAbsent(
+                                mark.type(),
+                                new OutboxReport.Full(
+                                        mark.owner().type(), mark.key(), marks.count()));
+                    }
+                });
+        return List.copyOf(byType.values());
     }
 
     @Override
     public OutboxHost startOutbox(Cluster cluster, ClientNode client, GroupZero zero) {
-        NodeOutbox started = new NodeOutbox(new OutboxPort(cluster, client, zero, node));
+        node.process().set(client.scheduler().wallMicros());
+        OutboxPort port = new OutboxPort(cluster, client, zero, node);
+        NodeOutbox started = new NodeOutbox(port);
         outbox = started;
         node.bodies().start(cluster);
         node.dispatcher().set(started::take);
-        return started;
+        return new OutboxOperations(port, started);
     }
 
     @Override
@@ -278,8 +299,8 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         if (request instanceof EntityRequest.Delete || request instanceof EntityRequest.Transact) {
             return ClusterFeature.ENTITY_EFFECTS.since();
         }
-        if (request instanceof EntityRequest.Outbox) {
-            return ClusterFeature.OUTBOX.since();
+        if (request instanceof EntityRequest.Outbox change) {
+            return change.action().feature().since();
         }
         boolean isWrite =
                 request instanceof EntityRequest.Call call
@@ -305,7 +326,8 @@ public final class HostedEntities implements EntityHost, QueryProvider {
                                 EntityQueries.KEPT_RESULTS,
                                 EntityQueries.OUTBOX,
                                 EntityQueries.OLDEST_FAILURES,
-                                EntityQueries.TYPES));
+                                EntityQueries.TYPES,
+                                EntityQueries.process(node)));
         all.addAll(node.tables().functions());
         if (store != null) {
             all.addAll(store.functions());

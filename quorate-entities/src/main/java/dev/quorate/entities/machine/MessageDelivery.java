@@ -29,7 +29,7 @@ final class MessageDelivery {
     ///
     /// @param tickets how many of them have ended
     /// @param backlogs by the slots of the senders that it has reached
-    record Result(int tickets, Map<Integer, SenderRests.Backlog> backlogs) {}
+    record Result(int tickets, Map<Integer, DeliveryThrottle.Backlog> backlogs) {}
 
     /// The rows on which it runs: those that it has locked, or the draft of an effect.
     interface Copy {
@@ -53,7 +53,7 @@ final class MessageDelivery {
     private final Copy copy;
     private final OutboxRows rows;
     private final OutboxWrites writes;
-    private final Map<Integer, SenderRests.Backlog> backlogs = new HashMap<>();
+    private final Map<Integer, DeliveryThrottle.Backlog> backlogs = new HashMap<>();
     private int delivered;
 
     // the handler that runs, and its queue
@@ -66,7 +66,7 @@ final class MessageDelivery {
         this.copy = copy;
         EntityStore store = copy.store();
 
-        rows = new OutboxRows(store);
+        rows = new OutboxRows(store, handlers);
         writes = new OutboxWrites(handlers, store, Handlers.Place.DELIVERY, notes);
     }
 
@@ -108,7 +108,7 @@ final class MessageDelivery {
         OutboxLayout.Usage usage = rows.usage(name.owner());
         backlogs.merge(
                 name.slot(),
-                SenderRests.Backlog.of(usage),
+                DeliveryThrottle.Backlog.of(usage),
                 BinaryOperator.maxBy(Comparator.naturalOrder()));
         if (count > 1 && usage.bytes() <= BYTES_MAX) {
             copy.prefetch(
@@ -144,7 +144,7 @@ final class MessageDelivery {
         }
         if (failure != null) {
             copy.undoMessage();
-            rows.fail(queue, String.valueOf(failure.getMessage()), /* parks= */ false, micros);
+            rows.fail(queue, String.valueOf(failure.getMessage()), micros);
         }
         return failure == null;
     }

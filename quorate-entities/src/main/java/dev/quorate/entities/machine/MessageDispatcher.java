@@ -1,20 +1,26 @@
 package dev.quorate.entities.machine;
 
-import dev.quorate.api.Outcome;
-import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.entities.machine.DeliveryStep.Batch;
+import dev.quorate.entities.machine.DeliveryStep.Defer;
+import dev.quorate.entities.machine.DeliveryStep.DeferInOutage;
+import dev.quorate.entities.machine.DeliveryStep.Deferred;
+import dev.quorate.entities.machine.DeliveryStep.Deliver;
+import dev.quorate.entities.machine.DeliveryStep.Delivered;
+import dev.quorate.entities.machine.DeliveryStep.Due;
+import dev.quorate.entities.machine.DeliveryStep.Effect;
+import dev.quorate.entities.machine.DeliveryStep.Failed;
+import dev.quorate.entities.machine.DeliveryStep.HandlerReturned;
+import dev.quorate.entities.machine.DeliveryStep.Input;
+import dev.quorate.entities.machine.DeliveryStep.Park;
+import dev.quorate.entities.machine.DeliveryStep.Poll;
+import dev.quorate.entities.machine.DeliveryStep.Probe;
+import dev.quorate.entities.machine.DeliveryStep.Probed;
+import dev.quorate.entities.machine.DeliveryStep.Sweep;
+import dev.quorate.entities.machine.DeliveryStep.WakeUp;
 import dev.quorate.entity.wire.Deferral;
-import dev.quorate.entity.wire.EntityRequest;
-import dev.quorate.entity.wire.EntityRequest.Outbox.Action;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
-import dev.quorate.node.ClusterView;
-import dev.quorate.node.Scheduler;
-import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
-import dev.quorate.types.KeySlot;
-import dev.quorate.types.VShardId;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,472 +28,380 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Delivers the messages of the groups that this node leads, with one transaction at a time for
-/// each pair of groups (ADR 102). Thread-safe.
+/// Decides when the messages of the groups that this node leads are delivered (ADR 102). It is a
+/// step machine: [MessageDriver] gives it the inputs and the time, and performs its effects. Not
+/// thread-safe.
+///
+/// The steps of a delivery:
+///
+/// 1. A leader takes a ticket for a queue that is due. The ticket joins the [DeliveryRoute] from
+///    the sender's group to the target's.
+/// 2. An `IDLE` route takes a batch of tickets whose slots are not locked by another batch, and
+///    whose senders are not paused. It is then `DELIVERING`.
+/// 3. One transaction runs the targets' handlers and removes the messages ([MessageDelivery]). It
+///    may be repeated after any outcome (rule M3).
+/// 4. After its commit, the route is `IDLE`. If the transaction has locked the senders, they pause,
+///    so that their own writes get through ([DeliveryThrottle]).
+/// 5. If it fails while a handler still runs, that queue is deferred, and is `RUNNING` until the
+///    handler has `RETURNED`. It is then delivered alone, with a long deadline. If that passes too,
+///    it is parked.
+/// 6. If it fails otherwise, its queues are deferred, and the target's group is `SUSPECT`: its
+///    routes wait while it is probed.
+/// 7. After four failed probes that group is `DOWN`. The waiting queues are then deferred a few at
+///    a time, which frees their tickets for other targets. A successful probe ends both states.
 final class MessageDispatcher {
-    private static final Duration PROBE = Duration.ofSeconds(1);
-
-    /// The time that a discarded run gets to end, and that between two probes.
-    private static final long PAUSE_NANOS = 100_000_000;
-
     private static final String LATE = "its handler has not returned in time";
     private static final String SILENT = "the group of its target does not reply";
-    private static final long BUSY = Long.MAX_VALUE;
-    private static final int TICKETS_MIN = 16;
 
-    /// A group is down after so many probes. An election or a pause ends earlier, and must not cost
-    /// a write for each waiting queue: these writes would overload the next group.
+    /// An election or a pause ends before so many probes. It must not cost a write for each waiting
+    /// queue, because these writes would overload the next group.
     private static final int PROBES_MAX = 4;
 
-    /// For the same reason, a route records only so many of those failures at a time.
-    private static final int FAILING_MAX = 64;
+    /// For the same reason, a route records only so many failures of an outage at a time.
+    private static final int DEFERRING_MAX = 64;
 
-    private final OutboxPort port;
-    private final Scheduler scheduler;
-    private final DeliveryAttempts attempts;
+    private final DeliveryThrottle throttle;
+    private final Predicate<GroupId> leads;
 
     /// The route whose last delivery has begun first comes first.
-    private final SequencedMap<GroupPair, Route> routes = new LinkedHashMap<>();
+    private final SequencedMap<DeliveryRoute.Key, DeliveryRoute> routes = new LinkedHashMap<>();
 
-    /// For the slots of senders, the time until which they rest, or [#BUSY].
-    private final Map<Integer, Long> resting = new HashMap<>();
+    /// By slot; a sender without a state is free.
+    private final Map<Integer, SenderState> senders = new HashMap<>();
 
-    /// The slots of the running deliveries, except slow ones. Deliveries that wait for each other's
-    /// locks would reach their deadlines together, so they wait here.
+    /// The slots of the running batches, except slow ones. Transactions that wait for each other's
+    /// locks would reach their deadlines together, so batches wait here.
     private final Set<Integer> locked = new HashSet<>();
 
-    /// The groups of targets whose last delivery has failed.
-    private final Map<GroupId, Suspect> suspects = new HashMap<>();
+    /// By the target's group; a group without one is up.
+    private final Map<GroupId, Outage> outages = new HashMap<>();
 
-    /// The queues whose handlers have exceeded the short deadline.
-    private final Map<EntityName, Late> slow = new HashMap<>();
+    private final Map<EntityName, SlowQueue> slowQueues = new HashMap<>();
+    private OptionalLong wakeUpNanos = OptionalLong.empty();
 
-    /// The earliest planned call of [#start], or [#BUSY] for none.
-    private long wakeUpNanos = BUSY;
+    // of the present step
+    private long nowNanos;
+    private List<Effect> effects = new ArrayList<>();
 
-    private record Late(MessageDelivery run, long sinceNanos) {}
+    private sealed interface SenderState {}
 
-    /// @param isDown whether [#PROBES_MAX] probes have failed
-    private record Suspect(long sinceNanos, boolean isDown) {}
+    private record InBatch() implements SenderState {}
 
-    /// @param part a group that does the work of several divides its senders among as many routes
-    ///   (rule G11)
-    private record GroupPair(GroupId source, GroupId target, int part) {}
+    private record Paused(long untilNanos) implements SenderState {}
 
-    private static final class Route {
-        final GroupPair groups;
-        final SequencedMap<Integer, List<Ticket>> bySlot = new LinkedHashMap<>();
-        boolean isBusy;
-
-        /// The slots of senders with a handler that was late. Their further messages may be late,
-        /// too, and so share no transaction with those of others.
-        final Set<Integer> lateSenders = new HashSet<>();
-
-        final AtomicInteger failing = new AtomicInteger();
-
-        /// The tickets of its next delivery. More than it can deliver in time would be locked in
-        /// vain.
-        int ticketsMax = MessageDelivery.MESSAGES_MAX;
-
-        Route(GroupPair groups) {
-            this.groups = groups;
-        }
-
-        void add(Ticket ticket) {
-            bySlot.computeIfAbsent(ticket.name().slot(), _ -> new ArrayList<>(1)).add(ticket);
-        }
-
-        /// Senders take turns: those that a delivery has not reached come first, and the others
-        /// last.
-        ///
-        /// @param ended how many of its tickets have ended
-        void endTurn(List<Ticket> tickets, int ended) {
-            for (Ticket left : tickets.subList(ended, tickets.size()).reversed()) {
-                List<Ticket> own =
-                        bySlot.computeIfAbsent(left.name().slot(), _ -> new ArrayList<>(1));
-                own.addFirst(left);
-                bySlot.putFirst(left.name().slot(), own);
-            }
-            for (Ticket done : tickets.subList(0, ended)) {
-                int slot = done.name().slot();
-                Optional.ofNullable(bySlot.get(slot)).ifPresent(own -> bySlot.putLast(slot, own));
-            }
-        }
+    private enum TargetState {
+        SUSPECT,
+        DOWN
     }
 
-    private record Batch(Route route, List<Ticket> tickets, boolean isSlow, long startedNanos) {
-        List<Integer> senderSlots() {
-            return tickets.stream().map(one -> one.name().slot()).distinct().toList();
+    private record Outage(TargetState state, long sinceNanos) {}
+
+    private enum HandlerState {
+        RUNNING,
+        RETURNED
+    }
+
+    /// A queue whose handler has exceeded the short deadline.
+    private record SlowQueue(HandlerState state, long sinceNanos) {}
+
+    /// @param leads tickets wait while this node does not lead their group
+    MessageDispatcher(DeliveryThrottle throttle, Predicate<GroupId> leads) {
+        this.throttle = throttle;
+        this.leads = leads;
+    }
+
+    /// Takes an input, and returns the effects in their order.
+    List<Effect> step(Input input, long nanos) {
+        nowNanos = nanos;
+        switch (input) {
+            case Due(var route, Ticket ticket) ->
+                    routes.computeIfAbsent(route, DeliveryRoute::new).add(ticket);
+            case Poll _ -> plan();
+            case Sweep _ -> sweep();
+            case Delivered done -> delivered(done);
+            case Failed failure -> failed(failure);
+            case HandlerReturned(EntityName queue) ->
+                    slowQueues.computeIfPresent(
+                            queue,
+                            (_, old) -> new SlowQueue(HandlerState.RETURNED, old.sinceNanos()));
+            case Probed(Probe probe, boolean isUp) -> probed(probe, isUp);
+            case Deferred(var route) -> deferred(routeOf(route));
         }
+        List<Effect> all = effects;
+        effects = new ArrayList<>();
+        return all;
+    }
 
-        Stream<Integer> lockedSlots() {
-            return isSlow ? Stream.empty() : tickets.stream().flatMap(one -> slotsOf(one).stream());
+    private DeliveryRoute routeOf(DeliveryRoute.Key key) {
+        return Objects.requireNonNull(routes.get(key));
+    }
+
+    /// Begins a delivery on each idle route that has messages.
+    private void plan() {
+        if (wakeUpNanos.isPresent() && nowNanos - wakeUpNanos.getAsLong() >= 0) {
+            wakeUpNanos = OptionalLong.empty();
         }
-    }
-
-    MessageDispatcher(OutboxPort port) {
-        this.port = port;
-        scheduler = port.node.scheduler();
-        attempts = new DeliveryAttempts(port);
-    }
-
-    synchronized void add(GroupId source, Ticket ticket) {
-        ClusterView.Group target =
-                port.cluster
-                        .view()
-                        .groupOf(KeySlot.vshardOfSlot(OutboxLayout.targetOf(ticket.name()).slot()));
-        int part =
-                KeySlot.vshardOfSlot(ticket.name().slot()).value()
-                        % port.zero.view().routing().shareOf(source);
-        routes.computeIfAbsent(
-                        new GroupPair(source, target == null ? source : target.id(), part),
-                        Route::new)
-                .add(ticket);
-    }
-
-    /// Starts a transaction on each idle route that has messages.
-    void start() {
-        List<Runnable> actions = new ArrayList<>(0);
-        synchronized (this) {
-            Set<Integer> reserved = new HashSet<>();
-            for (Route route : List.copyOf(routes.values())) {
-                if (!route.isBusy
-                        && !route.bySlot.isEmpty()
-                        && !port.isClosed()
-                        && port.leads(route.groups.source())) {
-                    plan(route, reserved, actions);
+        Set<Integer> reserved = new HashSet<>();
+        for (DeliveryRoute route : List.copyOf(routes.values())) {
+            if (route.state == DeliveryRoute.State.IDLE
+                    && !route.bySlot.isEmpty()
+                    && leads.test(route.key.source())) {
+                Outage outage = outages.get(route.key.target());
+                if (outage == null) {
+                    parkHung(route);
+                    begin(route, take(route, reserved));
+                } else if (outage.state() == TargetState.DOWN) {
+                    deferSome(
+                            route,
+                            Deferral.inOutage(SILENT, (nowNanos - outage.sinceNanos()) / 1_000));
                 }
             }
         }
-        actions.forEach(Runnable::run);
     }
 
+    private void parkHung(DeliveryRoute route) {
+        if (slowQueues.isEmpty()) {
+            return;
+        }
+        for (List<Ticket> own : route.bySlot.values()) {
+            for (var all = own.iterator(); all.hasNext(); ) {
+                Ticket next = all.next();
+                SlowQueue slow = slowQueues.get(next.name());
+                if (slow != null
+                        && slow.state() == HandlerState.RUNNING
+                        && nowNanos - slow.sinceNanos() > DeliveryAttempts.SLOW_DEADLINE.toNanos()
+                        && !next.isObsolete()) {
+                    all.remove();
+                    slowQueues.remove(next.name());
+                    effects.add(new Park(next, LATE));
+                }
+            }
+        }
+    }
+
+    /// Removes the oldest tickets whose slots are free. A slow queue goes alone, once its last
+    /// handler has returned.
+    ///
     /// @param reserved slots for which earlier routes wait
-    private void plan(Route route, Set<Integer> reserved, List<Runnable> actions) {
-        Suspect suspect = suspects.get(route.groups.target());
-        if (suspect == null) {
-            parkHung(route, actions);
-            List<Ticket> tickets = take(route, reserved);
-            if (!tickets.isEmpty()) {
-                route.isBusy = true;
-                tickets.forEach(one -> resting.put(one.name().slot(), BUSY));
-                Batch batch =
-                        new Batch(
-                                route,
-                                tickets,
-                                slow.remove(tickets.getFirst().name()) != null,
-                                scheduler.nanos());
-                batch.lockedSlots().forEach(locked::add);
-                routes.putLast(route.groups, route);
-                actions.add(() -> submit(batch));
-            }
-        } else if (suspect.isDown()) {
-            long outageMicros = (scheduler.nanos() - suspect.sinceNanos()) / 1_000;
-            failSome(route, Deferral.inOutage(SILENT, outageMicros), actions);
-        }
-    }
-
-    /// Gives up tickets for a group that is down, because other targets need them.
-    private void failSome(Route route, Deferral deferral, List<Runnable> actions) {
-        Runnable recorded =
-                () -> {
-                    if (route.failing.decrementAndGet() == FAILING_MAX / 2) {
-                        scheduler.after(0, this::start);
-                    }
-                };
-        while (route.failing.get() < FAILING_MAX && !route.bySlot.isEmpty()) {
-            List<Ticket> own = route.bySlot.firstEntry().getValue();
-            if (own.isEmpty()) {
-                route.bySlot.pollFirstEntry();
-                continue;
-            }
-            Ticket next = own.removeLast();
-            if (!next.isObsolete()) {
-                route.failing.incrementAndGet();
-                actions.add(() -> {
-                    var _ = port.defer(next, deferral).thenRun(recorded);
-                });
-            }
-        }
-    }
-
-    private void parkHung(Route route, List<Runnable> actions) {
-        if (!slow.isEmpty()) {
-            for (List<Ticket> own : route.bySlot.values()) {
-                own.removeIf(one -> {
-                    Late late = slow.get(one.name());
-                    boolean hangs =
-                            late != null
-                                    && late.run().isRunning()
-                                    && scheduler.nanos() - late.sinceNanos()
-                                            > DeliveryAttempts.SLOW_DEADLINE.toNanos()
-                                    && !one.isObsolete();
-                    if (hangs) {
-                        slow.remove(one.name());
-                        actions.add(() -> park(one));
-                    }
-                    return hangs;
-                });
-            }
-        }
-    }
-
-    private static List<Integer> slotsOf(Ticket ticket) {
-        return List.of(ticket.name().slot(), OutboxLayout.targetOf(ticket.name()).slot());
-    }
-
-    /// The oldest tickets whose slots are free, and do not rest. A slow queue goes alone, once its
-    /// last handler has ended.
-    private List<Ticket> take(Route route, Set<Integer> reserved) {
+    private List<Ticket> take(DeliveryRoute route, Set<Integer> reserved) {
         List<Ticket> batch = new ArrayList<>();
         List<Integer> awaited = List.of();
-        long nowNanos = scheduler.nanos();
         boolean hasRoom = true;
         for (var slots = route.bySlot.entrySet().iterator(); hasRoom && slots.hasNext(); ) {
             Map.Entry<Integer, List<Ticket>> slot = slots.next();
-            long untilNanos = resting.getOrDefault(slot.getKey(), nowNanos);
-            if (untilNanos == BUSY || untilNanos - nowNanos > 0) {
-                wakeUpAt(untilNanos, nowNanos);
-                continue;
-            }
-            boolean goesAlone = route.lateSenders.contains(slot.getKey());
-            if (goesAlone && !batch.isEmpty()) {
+            boolean goesAlone = route.slowSenders.contains(slot.getKey());
+            if (!isFree(slot.getKey()) || (goesAlone && !batch.isEmpty())) {
                 continue;
             }
             for (var own = slot.getValue().iterator(); hasRoom && own.hasNext(); ) {
                 Ticket next = own.next();
-                Late late = slow.get(next.name());
+                SlowQueue slow = slowQueues.get(next.name());
                 List<Integer> needed = slotsOf(next);
                 if (next.isObsolete()) {
                     own.remove();
                 } else if (needed.stream()
                         .anyMatch(one -> locked.contains(one) || reserved.contains(one))) {
                     awaited = awaited.isEmpty() ? needed : awaited;
-                } else if (late == null || (batch.isEmpty() && !late.run().isRunning())) {
+                } else if (slow == null
+                        || (batch.isEmpty() && slow.state() == HandlerState.RETURNED)) {
                     own.remove();
                     batch.add(next);
-                    hasRoom = late == null && batch.size() < route.ticketsMax;
+                    hasRoom = slow == null && batch.size() < route.ticketsMax();
                 }
             }
             hasRoom &= !goesAlone || batch.isEmpty();
             if (slot.getValue().isEmpty()) {
-                route.lateSenders.remove(slot.getKey());
+                route.slowSenders.remove(slot.getKey());
                 slots.remove();
             }
         }
         if (batch.isEmpty()) {
-            // or two busy slots might never be free at once
+            // otherwise two busy slots might never be free at once
             reserved.addAll(awaited);
         }
         return batch;
     }
 
-    private void wakeUpAt(long untilNanos, long nowNanos) {
-        if (untilNanos != BUSY && (wakeUpNanos == BUSY || untilNanos - wakeUpNanos < 0)) {
-            wakeUpNanos = untilNanos;
-            scheduler.after(
-                    untilNanos - nowNanos,
-                    () -> {
-                        synchronized (this) {
-                            wakeUpNanos = wakeUpNanos == untilNanos ? BUSY : wakeUpNanos;
-                        }
-                        start();
-                    });
+    /// Whether a sender may join a batch. If it is paused, a wake-up is planned.
+    private boolean isFree(int slot) {
+        return switch (senders.get(slot)) {
+            case null -> true;
+            case InBatch _ -> false;
+            case Paused(long untilNanos) when untilNanos - nowNanos <= 0 -> true;
+            case Paused(long untilNanos) -> {
+                if (wakeUpNanos.isEmpty() || untilNanos - wakeUpNanos.getAsLong() < 0) {
+                    wakeUpNanos = OptionalLong.of(untilNanos);
+                    effects.add(new WakeUp(untilNanos));
+                }
+                yield false;
+            }
+        };
+    }
+
+    private static List<Integer> slotsOf(Ticket ticket) {
+        return List.of(ticket.name().slot(), OutboxLayout.targetOf(ticket.name()).slot());
+    }
+
+    private static Stream<Integer> lockedBy(Batch batch) {
+        return batch.isSlow()
+                ? Stream.empty()
+                : batch.tickets().stream().flatMap(one -> slotsOf(one).stream());
+    }
+
+    private void begin(DeliveryRoute route, List<Ticket> tickets) {
+        if (!tickets.isEmpty()) {
+            Batch batch =
+                    new Batch(
+                            route.key,
+                            tickets,
+                            slowQueues.remove(tickets.getFirst().name()) != null,
+                            nowNanos);
+            route.state = DeliveryRoute.State.DELIVERING;
+            tickets.forEach(one -> senders.put(one.name().slot(), new InBatch()));
+            lockedBy(batch).forEach(locked::add);
+            routes.putLast(route.key, route);
+            effects.add(new Deliver(batch));
         }
     }
 
-    private void submit(Batch batch) {
-        List<MessageDelivery> runs = new CopyOnWriteArrayList<>();
-        var _ =
-                attempts.start(batch.tickets(), batch.isSlow(), runs::add)
-                        .whenComplete((result, failure) ->
-                                scheduler.after(
-                                        failure == null ? 0 : PAUSE_NANOS,
-                                        () -> {
-                                            if (failure == null) {
-                                                ended(
-                                                        batch,
-                                                        result,
-                                                        /* tookLocks= */ !runs.isEmpty(),
-                                                        result.tickets() < batch.tickets().size()
-                                                                ? result.tickets()
-                                                                : Integer.MAX_VALUE);
-                                            } else {
-                                                failed(
-                                                        batch,
-                                                        runs,
-                                                        failure instanceof CompletionException
-                                                                        && failure.getCause()
-                                                                                != null
-                                                                ? failure.getCause()
-                                                                : failure);
-                                            }
-                                        }));
+    private void deferSome(DeliveryRoute route, Deferral deferral) {
+        while (route.deferring < DEFERRING_MAX) {
+            Ticket next = route.poll();
+            if (next == null) {
+                return;
+            }
+            route.deferring++;
+            effects.add(new DeferInOutage(route.key, next, deferral));
+        }
     }
 
-    /// @param enough how many tickets it could have delivered in time
-    private void ended(Batch batch, MessageDelivery.Result result, boolean tookLocks, int enough) {
-        synchronized (this) {
-            batch.lockedSlots().forEach(locked::remove);
-            batch.route().ticketsMax =
-                    Math.clamp(
-                            2L * Math.min(enough, batch.route().ticketsMax),
-                            TICKETS_MIN,
-                            MessageDelivery.MESSAGES_MAX);
-            long nowNanos = scheduler.nanos();
-            for (int slot : batch.senderSlots()) {
-                if (!tookLocks) {
-                    resting.remove(slot); // an effect has not held up the sender's writes
-                    continue;
-                }
-                SenderRests.Backlog backlog =
-                        result.backlogs().getOrDefault(slot, SenderRests.Backlog.SMALL);
-                resting.put(
+    private void deferred(DeliveryRoute route) {
+        if (--route.deferring == DEFERRING_MAX / 2) {
+            plan();
+        }
+    }
+
+    private void delivered(Delivered done) {
+        Batch batch = done.batch();
+        int ended = done.result().tickets();
+        DeliveryRoute route = routeOf(batch.route());
+        route.resize(ended < batch.tickets().size() ? ended : Integer.MAX_VALUE);
+        route.endTurn(batch.tickets(), ended);
+        release(batch, done.tookLocks(), done.result().backlogs());
+        plan();
+    }
+
+    private void failed(Failed failure) {
+        Batch batch = failure.batch();
+        DeliveryRoute route = routeOf(batch.route());
+        List<Ticket> faulty = new ArrayList<>();
+        List<Ticket> others = new ArrayList<>();
+        for (Ticket one : batch.tickets()) {
+            // beside a handler that still runs, the others are not at fault, and keep their turn
+            (failure.running().isEmpty() || failure.running().contains(one.name())
+                            ? faulty
+                            : others)
+                    .add(one);
+        }
+        if (failure.running().isEmpty()) {
+            String cause =
+                    Handlers.shortened(
+                            "the transaction that delivers it has failed: " + failure.cause());
+            faulty.forEach(one -> effects.add(new Defer(one, Deferral.brief(cause))));
+            if (outages.putIfAbsent(route.key.target(), new Outage(TargetState.SUSPECT, nowNanos))
+                    == null) {
+                effects.add(
+                        new Probe(
+                                route.key.target(),
+                                OutboxLayout.targetOf(faulty.getFirst().name()),
+                                1));
+            }
+        } else {
+            faulty.forEach(one -> timedOut(route, batch, one));
+        }
+        route.resize(0);
+        route.endTurn(Stream.concat(faulty.stream(), others.stream()).toList(), faulty.size());
+        release(batch, /* tookLocks= */ true, Map.of());
+        plan();
+    }
+
+    private void timedOut(DeliveryRoute route, Batch batch, Ticket queue) {
+        route.slowSenders.add(queue.name().slot());
+        if (batch.isSlow()) {
+            effects.add(new Park(queue, LATE));
+        } else {
+            slowQueues.put(queue.name(), new SlowQueue(HandlerState.RUNNING, batch.startedNanos()));
+            effects.add(new Defer(queue, Deferral.brief(LATE)));
+        }
+    }
+
+    /// Frees the slots of a batch. Its senders pause if it has held up their writes.
+    private void release(
+            Batch batch, boolean tookLocks, Map<Integer, DeliveryThrottle.Backlog> backlogs) {
+        lockedBy(batch).forEach(locked::remove);
+        for (int slot :
+                batch.tickets().stream().map(one -> one.name().slot()).distinct().toList()) {
+            if (tookLocks) {
+                DeliveryThrottle.Backlog backlog =
+                        backlogs.getOrDefault(slot, DeliveryThrottle.Backlog.SMALL);
+                senders.put(
                         slot,
-                        nowNanos
-                                + port.shared
-                                        .rests()
-                                        .after(
+                        new Paused(
+                                nowNanos
+                                        + throttle.after(
                                                 slot,
                                                 nowNanos,
                                                 nowNanos - batch.startedNanos(),
-                                                backlog));
-            }
-            batch.route().endTurn(batch.tickets(), result.tickets());
-            batch.route().isBusy = false;
-        }
-        start();
-    }
-
-    private void failed(Batch batch, List<MessageDelivery> runs, Throwable failure) {
-        Map<EntityName, Late> hung = new HashMap<>();
-        for (MessageDelivery run : runs) {
-            Optional.ofNullable(run.abandon())
-                    .ifPresent(queue -> hung.put(queue, new Late(run, batch.startedNanos())));
-        }
-        boolean probes;
-        synchronized (this) {
-            slow.putAll(batch.isSlow() ? Map.of() : hung);
-            hung.keySet().forEach(queue -> batch.route().lateSenders.add(queue.slot()));
-            probes =
-                    hung.isEmpty()
-                            && suspects.putIfAbsent(
-                                            batch.route().groups.target(),
-                                            new Suspect(scheduler.nanos(), /* isDown= */ false))
-                                    == null;
-        }
-
-        // beside a late handler, the others are not at fault, and keep their turn
-        Map<Boolean, List<Ticket>> byFault =
-                batch.tickets().stream()
-                        .collect(
-                                Collectors.partitioningBy(
-                                        one -> hung.isEmpty() || hung.containsKey(one.name())));
-        List<Ticket> faulty = Objects.requireNonNull(byFault.get(true));
-        List<Ticket> ordered =
-                Stream.concat(faulty.stream(), Objects.requireNonNull(byFault.get(false)).stream())
-                        .toList();
-        for (Ticket one : faulty) {
-            if (hung.isEmpty()) {
-                defer(one, "the transaction that delivers it has failed: " + failure.getMessage());
-            } else if (batch.isSlow()) {
-                park(one);
+                                                backlog)));
             } else {
-                defer(one, LATE);
+                senders.remove(slot);
             }
         }
-        if (probes) {
-            probe(
-                    batch.route().groups.target(),
-                    OutboxLayout.targetOf(batch.tickets().getFirst().name()),
-                    1);
+    }
+
+    private void probed(Probe probe, boolean isUp) {
+        if (isUp) {
+            outages.remove(probe.group());
+        } else {
+            if (probe.number() >= PROBES_MAX) {
+                outages.computeIfPresent(
+                        probe.group(), (_, old) -> new Outage(TargetState.DOWN, old.sinceNanos()));
+            }
+            effects.add(new Probe(probe.group(), probe.target(), probe.number() + 1));
         }
-        ended(
-                new Batch(batch.route(), ordered, batch.isSlow(), batch.startedNanos()),
-                new MessageDelivery.Result(faulty.size(), Map.of()),
-                /* tookLocks= */ true,
-                0);
+        plan();
     }
 
-    private void park(Ticket ticket) {
-        var _ = port.insist(ticket, Action.PARK, Bytes.utf8(LATE));
+    private void sweep() {
+        senders.values()
+                .removeIf(state ->
+                        state instanceof Paused(long untilNanos) && untilNanos - nowNanos <= 0);
+        routes.values().forEach(DeliveryRoute::removeObsolete);
+        routes.values()
+                .removeIf(route ->
+                        route.state == DeliveryRoute.State.IDLE
+                                && route.bySlot.isEmpty()
+                                && route.deferring == 0);
+        plan();
     }
 
-    private void defer(Ticket ticket, String cause) {
-        var _ = port.defer(ticket, Deferral.brief(Handlers.shortened(cause)));
-    }
-
-    /// Reads from a group until it replies, so that no sender is locked in vain. The target's own
-    /// slot may stay locked for long, so each probe asks for another key of its vShard.
-    private void probe(GroupId group, EntityName target, int attempt) {
-        VShardId vshard = KeySlot.vshardOfSlot(target.slot());
-        String key =
-                IntStream.iterate(0, number -> number + 1)
-                        .mapToObj(number -> attempt + "/" + number)
-                        .filter(one ->
-                                KeySlot.vshardOf(Bytes.utf8(one).toByteArray()).equals(vshard))
-                        .findFirst()
-                        .orElseThrow();
-        Bytes query = new EntityRequest.Locate(target.type(), key).encode();
-        var _ =
-                port.cluster
-                        .shards()
-                        .ask(vshard, query, ReadLevel.LINEARIZABLE, PROBE, Reach.FORWARD)
-                        .whenComplete((outcome, _) -> {
-                            boolean isUp = outcome instanceof Outcome.Applied;
-                            synchronized (this) {
-                                if (isUp) {
-                                    suspects.remove(group);
-                                } else if (attempt >= PROBES_MAX) {
-                                    suspects.computeIfPresent(
-                                            group,
-                                            (_, old) ->
-                                                    new Suspect(
-                                                            old.sinceNanos(), /* isDown= */ true));
-                                }
-                            }
-                            if (!isUp && !port.isClosed()) {
-                                scheduler.after(
-                                        PAUSE_NANOS, () -> probe(group, target, attempt + 1));
-                            }
-                            scheduler.after(0, this::start);
-                        });
-    }
-
-    /// Forgets obsolete tickets, and rests that have ended.
-    ///
-    /// @return whether anything remains
-    synchronized boolean sweep() {
-        long nowNanos = scheduler.nanos();
-        resting.values().removeIf(untilNanos -> untilNanos != BUSY && untilNanos - nowNanos <= 0);
-        for (Route route : routes.values()) {
-            route.bySlot.values().forEach(own -> own.removeIf(Ticket::isObsolete));
-            route.bySlot.values().removeIf(List::isEmpty);
-        }
-        routes.values().removeIf(route -> !route.isBusy && route.bySlot.isEmpty());
-        return !routes.isEmpty() || !resting.isEmpty();
+    /// Whether it needs no further [Sweep] until the next ticket.
+    boolean isIdle() {
+        return routes.isEmpty() && senders.isEmpty();
     }
 
     /// Passes the first waiting ticket of each slot, and why it waits.
-    synchronized void forEachWaiting(BiConsumer<Ticket, String> visitor) {
-        for (Route route : routes.values()) {
-            if (port.leads(route.groups.source())) {
-                route.bySlot.values().stream()
-                        .flatMap(own -> own.stream().limit(1))
-                        .filter(one -> !one.isObsolete())
-                        .forEach(one -> visitor.accept(one, "older messages are being delivered"));
-            }
-        }
+    void forEachWaiting(BiConsumer<Ticket, String> visitor) {
+        routes.values().stream()
+                .filter(route -> leads.test(route.key.source()))
+                .flatMap(DeliveryRoute::firstOfEach)
+                .forEach(one -> visitor.accept(one, "older messages are being delivered"));
     }
 }

@@ -7,6 +7,7 @@ import dev.quorate.node.call.HandlerContext;
 import dev.quorate.types.GroupId;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param types by name
 /// @param earlySender the type whose handler has sent before cluster version 6; empty for none
+/// @param process identifies this run of the node by the time of its start; 0 until then
 /// @param dispatcher takes the tickets of a group's leader; null until the node has started
 record NodeHandlers(
         Map<String, EntityType> types,
@@ -24,9 +26,10 @@ record NodeHandlers(
         TimerNotes timers,
         TaskCatalog tasks,
         TableHost tables,
-        SenderRests rests,
+        DeliveryThrottle throttle,
         LeaderBodies bodies,
         AtomicReference<String> earlySender,
+        AtomicLong process,
         AtomicReference<@Nullable BiConsumer<GroupId, List<OutboxIndex.Ticket>>> dispatcher) {
     NodeHandlers(
             Map<String, EntityType> types, Supplier<HandlerContext> context, TableHost tables) {
@@ -37,9 +40,10 @@ record NodeHandlers(
                 new TimerNotes(),
                 new TaskCatalog(),
                 tables,
-                new SenderRests(),
+                new DeliveryThrottle(),
                 new LeaderBodies(),
                 new AtomicReference<>(""),
+                new AtomicLong(),
                 new AtomicReference<>());
     }
 

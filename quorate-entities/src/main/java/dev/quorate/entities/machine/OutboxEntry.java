@@ -26,7 +26,33 @@ record OutboxEntry(
         long createdMicros,
         long generation,
         boolean isResult,
-        @Nullable TimerFailure failure) {
+        @Nullable TimerFailure failure,
+        Order order,
+        TaskProgress progress) {
+    // flags; only the first precedes cluster version 7
+    private static final int IS_RESULT = 1;
+    private static final int HAS_ORDER = 2;
+    private static final int HAS_PROGRESS = 4;
+
+    /// What decides the turn of a task.
+    ///
+    /// @param queue the name of its queue, which its stored result has too; empty for none
+    /// @param previous the id of the task before it among those that wait in the queue; empty for
+    ///   none
+    /// @param next the id of the task behind it; empty for none
+    /// @param keyHash of its fairness key; 0 for none
+    record Order(String queue, String previous, String next, long keyHash) {
+        static final Order NONE = of("", 0);
+
+        static Order of(String queue, long keyHash) {
+            return new Order(queue, "", "", keyHash);
+        }
+
+        Order between(String before, String behind) {
+            return new Order(queue, before, behind, keyHash);
+        }
+    }
+
     static OutboxEntry ofMessage(
             EntityRequest.Call call, long micros, long generation, boolean isResult) {
         return new OutboxEntry(
@@ -38,12 +64,24 @@ record OutboxEntry(
                 micros,
                 generation,
                 isResult,
-                null);
+                null,
+                Order.NONE,
+                TaskProgress.NONE);
     }
 
     static OutboxEntry ofTask(String id, String name, Bytes payload, long micros, long generation) {
         return new OutboxEntry(
-                "", id, name, 1, payload, micros, generation, /* isResult= */ false, null);
+                "",
+                id,
+                name,
+                1,
+                payload,
+                micros,
+                generation,
+                /* isResult= */ false,
+                null,
+                Order.NONE,
+                TaskProgress.NONE);
     }
 
     boolean isTask() {
@@ -57,7 +95,12 @@ record OutboxEntry(
 
     /// What it counts in the limit of its outbox.
     long bytes() {
-        return (long) payload.length() + key.length();
+        return (long) payload.length() + key.length() + order.queue().length();
+    }
+
+    /// The attempts of a task that have failed, or never ended.
+    int attempts() {
+        return (failure == null ? 0 : failure.attempts()) + progress.unended();
     }
 
     OutboxEntry with(long otherGeneration, @Nullable TimerFailure last) {
@@ -70,10 +113,44 @@ record OutboxEntry(
                 createdMicros,
                 otherGeneration,
                 isResult,
-                last);
+                last,
+                order,
+                progress);
+    }
+
+    OutboxEntry with(Order other) {
+        return new OutboxEntry(
+                target,
+                key,
+                name,
+                version,
+                payload,
+                createdMicros,
+                generation,
+                isResult,
+                failure,
+                other,
+                progress);
+    }
+
+    OutboxEntry with(TaskProgress other) {
+        return new OutboxEntry(
+                target,
+                key,
+                name,
+                version,
+                payload,
+                createdMicros,
+                generation,
+                isResult,
+                failure,
+                order,
+                other);
     }
 
     Bytes encode() {
+        boolean hasOrder = !order.equals(Order.NONE);
+        boolean hasProgress = !progress.equals(TaskProgress.NONE);
         BytesWriter out =
                 new BytesWriter()
                         .text(target)
@@ -83,7 +160,16 @@ record OutboxEntry(
                         .bytes(payload)
                         .i64(createdMicros)
                         .i64(generation)
-                        .u8(isResult ? 1 : 0);
+                        .u8(
+                                (isResult ? IS_RESULT : 0)
+                                        | (hasOrder ? HAS_ORDER : 0)
+                                        | (hasProgress ? HAS_PROGRESS : 0));
+        if (hasOrder) {
+            out.text(order.queue()).text(order.previous()).text(order.next()).i64(order.keyHash());
+        }
+        if (hasProgress) {
+            progress.write(out);
+        }
         return (failure == null ? out : out.bytes(failure.encode())).finish();
     }
 
@@ -93,15 +179,31 @@ record OutboxEntry(
             return null;
         }
         BytesReader in = new BytesReader(head.value());
+        String target = in.text();
+        String key = in.text();
+        String name = in.text();
+        int version = in.i32();
+        Bytes payload = in.bytes();
+        long createdMicros = in.i64();
+        long generation = in.i64();
+        int flags = in.below(2 * HAS_PROGRESS);
+        Order order =
+                (flags & HAS_ORDER) == 0
+                        ? Order.NONE
+                        : new Order(in.text(), in.text(), in.text(), in.i64());
+        TaskProgress progress =
+                (flags & HAS_PROGRESS) == 0 ? TaskProgress.NONE : TaskProgress.read(in);
         return new OutboxEntry(
-                in.text(),
-                in.text(),
-                in.text(),
-                in.i32(),
-                in.bytes(),
-                in.i64(),
-                in.i64(),
-                in.below(2) == 1,
-                in.hasMore() ? TimerFailure.decode(in.bytes()) : null);
+                target,
+                key,
+                name,
+                version,
+                payload,
+                createdMicros,
+                generation,
+                (flags & IS_RESULT) != 0,
+                in.hasMore() ? TimerFailure.decode(in.bytes()) : null,
+                order,
+                progress);
     }
 }

@@ -1,10 +1,12 @@
 package dev.quorate.entities.machine;
 
+import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.entity.wire.TimerFailure;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.kv.keyspace.OutboxIndex;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -20,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class OutboxLayout {
     static final String QUEUE = "to.";
     static final String MESSAGE = "message.";
-    static final String TASK = "task.";
-    static final String ASIDE = "aside";
+    static final String TASK = EntityName.TASK;
+    static final String QUEUED = OutboxItem.QUEUED;
+    static final String ASIDE = OutboxItem.ASIDE;
 
     /// The totals of an outbox. They exist while it has items.
     ///
@@ -33,6 +36,12 @@ final class OutboxLayout {
             }
             BytesReader in = new BytesReader(head.value());
             return new Usage(in.i64(), in.i64(), in.i64());
+        }
+
+        /// Whether the sender's writes will soon be rejected, or are.
+        boolean isAlmostFull() {
+            return items > EntityLimits.OUTBOX_ITEMS / 10 * 9
+                    || bytes > EntityLimits.OUTBOX_BYTES / 10 * 9;
         }
 
         EntityHead head() {
@@ -81,6 +90,32 @@ final class OutboxLayout {
         return owner.inOutbox("usage", "");
     }
 
+    /// The row of a task that is due, or waits for a retry.
+    static EntityName taskOf(EntityName owner, OutboxEntry task) {
+        long keyHash = task.order().keyHash();
+        return owner.inOutbox(
+                TASK + task.name(),
+                keyHash == 0 ? task.key() : task.key() + OutboxIndex.suffixOfKey(keyHash));
+    }
+
+    static boolean isTask(EntityName row) {
+        return row.kind().startsWith(TASK);
+    }
+
+    static EntityName delayedOf(EntityName owner, String id) {
+        return owner.inOutbox(EntityName.DELAYED, id);
+    }
+
+    /// The row of a task that waits behind another one of its queue.
+    static EntityName queuedOf(EntityName owner, String id) {
+        return owner.inOutbox(QUEUED, id);
+    }
+
+    /// Whether no node can have begun the items of a kind (rule M15).
+    static boolean isPending(String kind) {
+        return kind.equals(EntityName.DELAYED) || kind.equals(QUEUED);
+    }
+
     static EntityName queueOf(EntityName owner, EntityName target) {
         return owner.inOutbox(QUEUE + target.type(), target.name().toUtf8());
     }
@@ -109,9 +144,13 @@ final class OutboxLayout {
         return item.kind() + "#" + item.rest();
     }
 
-    /// Whether a kind is that of queues, tasks, or items that are kept aside.
+    /// Whether a kind is that of queues of messages, tasks, or items that are delayed or kept
+    /// aside.
     static boolean isItem(String kind) {
-        return kind.startsWith(QUEUE) || kind.startsWith(TASK) || kind.equals(ASIDE);
+        return kind.startsWith(QUEUE)
+                || kind.startsWith(TASK)
+                || kind.equals(ASIDE)
+                || isPending(kind);
     }
 
     /// The row with an id; null if no item can have it.
@@ -145,8 +184,9 @@ final class OutboxLayout {
                         entry.name(),
                         queue == null ? 1 : queue.size(),
                         entry.createdMicros(),
-                        failure == null ? 0 : failure.attempts(),
+                        (failure == null ? 0 : failure.attempts()) + entry.progress().unended(),
                         head.timerMicros(),
-                        failure == null ? "" : failure.cause()));
+                        failure == null ? "" : failure.cause(),
+                        entry.target()));
     }
 }

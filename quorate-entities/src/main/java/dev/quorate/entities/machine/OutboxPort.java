@@ -3,22 +3,22 @@ package dev.quorate.entities.machine;
 import dev.quorate.api.Outcome;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.entity.EntityException;
-import dev.quorate.entity.wire.Deferral;
 import dev.quorate.entity.wire.EntityRequest;
-import dev.quorate.entity.wire.EntityRequest.Outbox.Action;
 import dev.quorate.entity.wire.EntityResult;
-import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
+import dev.quorate.node.Queries;
 import dev.quorate.node.Shards;
 import dev.quorate.node.call.ClientNode;
+import dev.quorate.node.call.Outcomes;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /// The cluster, as the dispatchers of one node see it. Thread-safe.
 final class OutboxPort {
@@ -68,27 +68,43 @@ final class OutboxPort {
                         Reach.FORWARD);
     }
 
-    /// Sends a request about a ticket's row once.
+    /// Makes a change to the row of a ticket, or its fallback, until one is applied or the node
+    /// closes.
     ///
-    /// @return why it may not be applied; empty if it is
-    CompletableFuture<String> attempt(Ticket ticket, Action action, Bytes content) {
-        EntityName owner = ticket.name().owner();
-        // the result of any attempt counts, but only the first failure
-        long dueMicros =
-                switch (action) {
-                    case FAIL, PARK, DEFER -> ticket.head().timerMicros();
-                    case FINISH, STORE, REFUSE, RETRY, DROP -> 0;
-                };
-        return submit(
-                        new EntityRequest.Outbox(
-                                owner.type(),
-                                owner.name().toUtf8(),
-                                OutboxLayout.idOf(ticket.name()),
-                                action,
-                                dueMicros,
-                                content))
-                .handle((outcome, failure) ->
-                        failure != null ? failure.toString() : failureOf(outcome));
+    /// @param done learns whether the row was as the change expected
+    void apply(Ticket ticket, OutboxChange change, Consumer<Boolean> done) {
+        var _ =
+                submit(change.requestFor(ticket.name(), ticket.head().timerMicros()))
+                        .whenComplete((outcome, thrown) -> {
+                            String failure =
+                                    thrown != null ? thrown.toString() : failureOf(outcome);
+                            if (failure.isEmpty()) {
+                                done.accept(hasChanged(outcome));
+                            } else if (change.fallback() != null) {
+                                apply(ticket, change.fallback().apply(failure), done);
+                            } else if (isClosed) {
+                                done.accept(false);
+                            } else {
+                                node.scheduler()
+                                        .after(RETRY_NANOS, () -> apply(ticket, change, done));
+                            }
+                        });
+    }
+
+    /// The reply to a change of an outbox.
+    ///
+    /// @throws RuntimeException if it was not applied, or has failed
+    static boolean hasChanged(Outcome outcome) {
+        return switch (EntityResult.decode(Outcomes.applied(outcome).result())) {
+            case EntityResult.Value(Bytes reply) -> Boolean.parseBoolean(reply.toUtf8());
+            case EntityResult.Failed(EntityException cause) -> throw cause;
+            case EntityResult.Refused _, EntityResult.Unsupported _ ->
+                    throw new IllegalStateException("no result of a change of an outbox");
+        };
+    }
+
+    Queries queries() {
+        return Objects.requireNonNull(cluster.queries());
     }
 
     private static String failureOf(Outcome outcome) {
@@ -103,34 +119,5 @@ final class OutboxPort {
                         case EntityResult.Refused _, EntityResult.Unsupported _ -> "it was refused";
                     };
         };
-    }
-
-    /// Repeats a request that runs no handler until it is applied, or the node closes.
-    CompletableFuture<Void> insist(Ticket ticket, Action action, Bytes content) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        insist(() -> attempt(ticket, action, content), done);
-        return done;
-    }
-
-    private void insist(Supplier<CompletableFuture<String>> attempt, CompletableFuture<Void> done) {
-        var _ =
-                attempt.get()
-                        .thenAccept(failure -> {
-                            if (failure.isEmpty() || isClosed) {
-                                done.complete(null);
-                            } else {
-                                node.scheduler().after(RETRY_NANOS, () -> insist(attempt, done));
-                            }
-                        });
-    }
-
-    /// Records a failed attempt that no handler has caused.
-    CompletableFuture<Void> defer(Ticket ticket, Deferral deferral) {
-        return insist(ticket, Action.DEFER, deferral.encode());
-    }
-
-    /// Records a failed attempt.
-    CompletableFuture<Void> fail(Ticket ticket, String cause) {
-        return insist(ticket, Action.FAIL, Bytes.utf8(Handlers.shortened(cause)));
     }
 }

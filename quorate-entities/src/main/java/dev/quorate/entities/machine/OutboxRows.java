@@ -2,6 +2,7 @@ package dev.quorate.entities.machine;
 
 import dev.quorate.entities.machine.OutboxLayout.Queue;
 import dev.quorate.entities.machine.OutboxLayout.Usage;
+import dev.quorate.entities.machine.TaskProgress.Phase;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.wire.Deferral;
 import dev.quorate.entity.wire.TimerFailure;
@@ -10,11 +11,20 @@ import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.types.Bytes;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the outboxes in a store. An *item* is a queue, a task, or something that is kept aside.
-/// No savepoint covers these rows, so each change follows its handler (rule M1).
-record OutboxRows(EntityStore store) {
+/// Changes the outboxes in a store. An *item* is a queue of messages, a task, or something that is
+/// delayed or kept aside. No savepoint covers these rows, so each change follows its handler (rule
+/// M1).
+///
+/// @param marksFull whether the cluster version has the marks of full outboxes
+record OutboxRows(EntityStore store, BooleanSupplier marksFull) {
+    OutboxRows(EntityStore store, Handlers handlers) {
+        this(store, () -> handlers.context().get().hasTaskScheduling());
+    }
+
     Usage usage(EntityName owner) {
         return Usage.in(store.head(OutboxLayout.usageOf(owner)));
     }
@@ -24,52 +34,83 @@ record OutboxRows(EntityStore store) {
     }
 
     /// @return the generation before
-    private long count(EntityName owner, long items, long bytes, int deletions) {
+    private long count(EntityName owner, long items, long bytes, int deletions, long micros) {
         EntityName row = OutboxLayout.usageOf(owner);
         EntityHead head = store.head(row);
         Usage old = Usage.in(head);
-        store.replace(
-                row,
-                head,
-                new Usage(old.items() + items, old.bytes() + bytes, old.generation() + deletions)
-                        .head());
+        Usage next =
+                new Usage(old.items() + items, old.bytes() + bytes, old.generation() + deletions);
+        store.replace(row, head, next.head());
+        if (old.isAlmostFull() || next.isAlmostFull()) {
+            EntityName mark = owner.inOutbox(EntityName.FULL, "");
+            if (!next.isAlmostFull()) {
+                put(mark, EntityHead.ABSENT);
+            } else if (items > 0 && marksFull.getAsBoolean() && store.head(mark).isAbsent()) {
+                put(mark, OutboxLayout.headOf(micros, Bytes.EMPTY));
+            }
+        }
         return old.generation();
     }
 
     /// Whether the items of a call would exceed the limits of their outbox (rule M9).
     boolean isFull(EntityName owner, Outgoing sent) {
         Usage usage = usage(owner);
-        return usage.items() + sent.entries().size() > EntityLimits.OUTBOX_ITEMS
-                || usage.bytes() + sent.bytes() > EntityLimits.OUTBOX_BYTES;
+        return usage.items() + sent.items().size() - sent.cancelled().size()
+                        > EntityLimits.OUTBOX_ITEMS
+                || usage.bytes() + sent.bytes() - sent.cancelledBytes() > EntityLimits.OUTBOX_BYTES;
     }
 
-    /// Stores what a call has sent, and counts its deletions.
+    /// Stores what a call has sent, removes what it has cancelled, and counts its deletions.
     void add(EntityName owner, Outgoing sent, long micros) {
-        if (!sent.entries().isEmpty() || sent.deletions() > 0) {
-            long generation = count(owner, sent.entries().size(), sent.bytes(), sent.deletions());
-            for (OutboxEntry one : sent.entries()) {
-                enqueue(owner, one.with(generation + one.generation(), null), micros);
+        for (EntityName item : sent.cancelled()) {
+            removeFirst(item, Objects.requireNonNull(first(item)), micros);
+        }
+        if (!sent.items().isEmpty() || sent.deletions() > 0) {
+            long generation =
+                    count(owner, sent.items().size(), sent.bytes(), sent.deletions(), micros);
+            for (Outgoing.Item item : sent.items()) {
+                OutboxEntry one = item.entry();
+                OutboxEntry entry = one.with(generation + one.generation(), null);
+                if (item.dueMicros() == Outgoing.AT_ONCE) {
+                    append(owner, entry, micros);
+                } else {
+                    store.replace(
+                            OutboxLayout.delayedOf(owner, item.id()),
+                            EntityHead.ABSENT,
+                            OutboxLayout.headOf(item.dueMicros(), entry.encode()));
+                }
             }
         }
     }
 
     /// An operator has removed the entity.
     void deleted(EntityName owner) {
-        count(owner, 0, 0, 1);
+        count(owner, 0, 0, 1, 0);
     }
 
     /// Stores one message or task, whatever the size of the outbox.
     void add(EntityName owner, OutboxEntry entry, long micros) {
-        enqueue(owner, entry, micros);
-        count(owner, 1, entry.bytes(), 0);
+        append(owner, entry, micros);
+        count(owner, 1, entry.bytes(), 0, micros);
     }
 
-    private void enqueue(EntityName owner, OutboxEntry entry, long micros) {
+    /// The time of a delayed item has come. From this change on, it cannot be cancelled (rule M15).
+    void activate(EntityName delayed, long micros) {
+        EntityName owner = delayed.owner();
+        OutboxEntry entry = Objects.requireNonNull(first(delayed));
+        if (EntityName.of(entry.target(), entry.key()).equals(owner) && isOrphan(owner, entry)) {
+            removeFirst(delayed, entry, micros); // it would revive its deleted sender
+        } else {
+            put(delayed, EntityHead.ABSENT);
+            append(owner, entry, micros);
+        }
+    }
+
+    private void append(EntityName owner, OutboxEntry entry, long micros) {
         if (entry.isTask()) {
-            store.replace(
-                    owner.inOutbox(OutboxLayout.TASK + entry.name(), entry.key()),
-                    EntityHead.ABSENT,
-                    OutboxLayout.headOf(micros, entry.encode()));
+            if (entry.order().queue().isEmpty() || new TaskQueues(store).append(owner, entry)) {
+                putDue(owner, entry, micros);
+            }
             return;
         }
         EntityName name = OutboxLayout.queueOf(owner, EntityName.of(entry.target(), entry.key()));
@@ -86,6 +127,13 @@ record OutboxRows(EntityStore store) {
                         .head(head.isAbsent() ? micros : head.timerMicros()));
     }
 
+    private void putDue(EntityName owner, OutboxEntry task, long micros) {
+        store.replace(
+                OutboxLayout.taskOf(owner, task),
+                EntityHead.ABSENT,
+                OutboxLayout.headOf(micros, task.encode()));
+    }
+
     /// The entry of an item, or the first one of a queue; null if there is none.
     @Nullable OutboxEntry first(EntityName item) {
         EntityHead head = store.head(item);
@@ -96,8 +144,25 @@ record OutboxRows(EntityStore store) {
     }
 
     /// Removes an entry that [#first] has returned. The rest of a queue is due after all older
-    /// items.
+    /// items. If the entry is the first task of a named queue, or its result, the next task is due.
     void removeFirst(EntityName item, OutboxEntry entry, long micros) {
+        remove(item, entry, micros);
+        String queue = entry.order().queue();
+        if (!queue.isEmpty() && (OutboxLayout.isTask(item) || OutboxLayout.isQueue(item))) {
+            OutboxEntry next = new TaskQueues(store).advance(item.owner(), queue);
+            if (next != null) {
+                putDue(item.owner(), next, micros);
+            }
+        }
+    }
+
+    /// Replaces a task by its result, for which the task's queue then waits (rules M7 and M14).
+    void storeResult(EntityName item, OutboxEntry task, OutboxEntry result, long micros) {
+        add(item.owner(), result.with(OutboxEntry.Order.of(task.order().queue(), 0)), micros);
+        remove(item, task, micros);
+    }
+
+    private void remove(EntityName item, OutboxEntry entry, long micros) {
         EntityHead head = store.head(item);
         TimerFailure failure = entry.failure();
         if (OutboxLayout.isQueue(item)) {
@@ -108,13 +173,15 @@ record OutboxRows(EntityStore store) {
                     item,
                     head,
                     new Queue(queue.first() + 1, queue.next(), null).head(another(head, micros)));
+        } else if (item.kind().equals(OutboxLayout.QUEUED)) {
+            new TaskQueues(store).remove(item.owner(), entry);
         } else {
             store.replace(item, head, EntityHead.ABSENT);
         }
         if (failure != null) {
             put(OutboxLayout.markOf(item), EntityHead.ABSENT);
         }
-        count(item.owner(), -1, -entry.bytes(), 0);
+        count(item.owner(), -1, -entry.bytes(), 0, micros);
     }
 
     /// Only another time ends a ticket.
@@ -123,37 +190,82 @@ record OutboxRows(EntityStore store) {
     }
 
     /// Records a failure of a queue or task that exists, and sets its next attempt (rule M6).
-    ///
-    /// @param parks whether it waits for an operator instead
-    void fail(EntityName item, String cause, boolean parks, long micros) {
-        fail(item, cause, parks, Cell.NEVER, micros);
+    void fail(EntityName item, String cause, long micros) {
+        fail(item, cause, UnaryOperator.identity(), _ -> Phase.IDLE, micros);
+    }
+
+    /// Records a failure after which the item waits for an operator.
+    void park(EntityName item, String cause, long micros) {
+        fail(
+                item,
+                cause,
+                failure -> failure.retriedAt(Cell.NEVER),
+                phase -> phase == Phase.ISOLATED ? Phase.PARKED : Phase.IDLE,
+                micros);
     }
 
     /// Records a failure that no handler has caused.
     void defer(EntityName item, Deferral deferral, long micros) {
         long latestMicros = micros + deferral.backoffMicrosMax();
-        fail(item, deferral.cause(), /* parks= */ false, latestMicros, micros);
+        fail(
+                item,
+                deferral.cause(),
+                failure -> failure.retriedBy(latestMicros),
+                _ -> Phase.IDLE,
+                micros);
     }
 
+    /// Records a failure of a task whose policy or handler has chosen the next attempt (rule M17).
+    void reschedule(EntityName task, Reschedule next, long micros) {
+        fail(
+                task,
+                next.cause(),
+                failure -> failure.retriedAt(next.retryMicros(micros)),
+                _ -> next.isExhausted() ? Phase.EXHAUSTED : Phase.IDLE,
+                micros);
+    }
+
+    /// @param timing changes the default backoff
+    /// @param phases gives the phase of a task after the failure, from that before
     private void fail(
-            EntityName item, String cause, boolean parks, long latestMicros, long micros) {
+            EntityName item,
+            String cause,
+            UnaryOperator<TimerFailure> timing,
+            UnaryOperator<Phase> phases,
+            long micros) {
         OutboxEntry entry = Objects.requireNonNull(first(item));
         Queue queue = OutboxLayout.isQueue(item) ? Queue.in(store.head(item)) : null;
         TimerFailure failure =
-                TimerFailure.after(
+                timing.apply(
+                        TimerFailure.after(
                                 queue == null ? entry.failure() : queue.failure(),
                                 entry.createdMicros(),
                                 micros,
-                                cause)
-                        .retriedBy(latestMicros);
-        long dueMicros = another(store.head(item), parks ? Cell.NEVER : failure.retryMicros());
+                                cause));
+        long dueMicros = another(store.head(item), failure.retryMicros());
+        TaskProgress progress = entry.progress().ended(phases.apply(entry.progress().phase()));
         put(
                 item,
                 queue == null
                         ? OutboxLayout.headOf(
-                                dueMicros, entry.with(entry.generation(), failure).encode())
+                                dueMicros,
+                                entry.with(entry.generation(), failure).with(progress).encode())
                         : new Queue(queue.first(), queue.next(), failure).head(dueMicros));
         mark(item, entry);
+    }
+
+    /// Compares and sets the record of a task's attempts (rule M18). The task keeps its time, and
+    /// so its ticket.
+    ///
+    /// @return whether the task has this record now
+    boolean logAttempt(EntityName item, OutboxEntry task, TaskProgress next) {
+        boolean follows = next.version() == task.progress().version() + 1;
+        if (follows) {
+            put(
+                    item,
+                    OutboxLayout.headOf(store.head(item).timerMicros(), task.with(next).encode()));
+        }
+        return follows || next.equals(task.progress());
     }
 
     private void mark(EntityName item, OutboxEntry entry) {
@@ -166,11 +278,14 @@ record OutboxRows(EntityStore store) {
     void keepAside(EntityName owner, OutboxEntry entry, String cause, long micros) {
         EntityName item = owner.inOutbox(OutboxLayout.ASIDE, Long.toHexString(micros));
         TimerFailure failure = TimerFailure.after(null, entry.createdMicros(), micros, cause);
-        put(
-                item,
-                OutboxLayout.headOf(Cell.NEVER, entry.with(entry.generation(), failure).encode()));
-        mark(item, entry);
-        count(owner, 1, entry.bytes(), 0);
+        // after a retry, a task joins its queue again, and has all of its attempts
+        OutboxEntry kept =
+                entry.with(entry.generation(), failure)
+                        .with(TaskProgress.NONE)
+                        .with(entry.isTask() ? entry.order() : OutboxEntry.Order.NONE);
+        put(item, OutboxLayout.headOf(Cell.NEVER, kept.encode()));
+        mark(item, kept);
+        count(owner, 1, kept.bytes(), 0, micros);
     }
 
     /// Whether the sender was deleted since it sent an entry (rule M11).
@@ -178,14 +293,14 @@ record OutboxRows(EntityStore store) {
         return entry.generation() != usage(owner).generation();
     }
 
-    /// Makes an item that exists due.
+    /// Makes an item that exists due, unless it waits in a named queue.
     void retry(EntityName item, long micros) {
         EntityHead head = store.head(item);
         if (item.kind().equals(OutboxLayout.ASIDE)) {
             OutboxEntry entry = Objects.requireNonNull(first(item));
             add(item.owner(), entry.with(usage(item.owner()).generation(), null), micros);
             removeFirst(item, entry, micros);
-        } else if (head.timerMicros() > micros) {
+        } else if (head.timerMicros() > micros && !item.kind().equals(OutboxLayout.QUEUED)) {
             put(item, head.withTimer(micros));
         }
     }

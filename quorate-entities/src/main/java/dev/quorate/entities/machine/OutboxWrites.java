@@ -2,14 +2,18 @@ package dev.quorate.entities.machine;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.entity.EntityException;
+import dev.quorate.entity.EntityFormats;
 import dev.quorate.entity.EntityType;
+import dev.quorate.entity.NestedRefusal;
 import dev.quorate.entity.RefusalHandler;
 import dev.quorate.entity.wire.Deferral;
 import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.entity.wire.EntityRequest.Outbox.Action;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.message.Refusal;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
 import org.jspecify.annotations.Nullable;
 
 /// Ends messages and tasks: runs the handlers that they cause, and removes them in the same commit.
@@ -26,7 +30,7 @@ final class OutboxWrites {
     OutboxWrites(Handlers handlers, EntityStore store, Handlers.Place place, TimerNotes notes) {
         this.handlers = handlers;
         writes = new EntityWrites(handlers, store, place, notes).withoutOutboxLimit();
-        rows = new OutboxRows(store);
+        rows = new OutboxRows(store, handlers);
     }
 
     /// What the handlers have read and written so far.
@@ -46,51 +50,75 @@ final class OutboxWrites {
             return reply(false);
         }
         Bytes content = request.content();
-        EntityResult result = reply(true);
-        switch (request.action()) {
-            case FINISH -> {
-                if (!content.isEmpty()) {
-                    result = run(owner, resultOf(entry, content, micros), micros);
-                }
+        return switch (request.action()) {
+            case FINISH ->
+                    end(
+                            item,
+                            entry,
+                            content.isEmpty()
+                                    ? reply(true)
+                                    : run(owner, resultOf(entry, content, micros), micros),
+                            micros);
+            case REFUSE, REFUSE_NESTED -> {
+                Refusal refusal = refusalOf((EntityResult.Refused) EntityResult.decode(content));
+                yield end(
+                        item,
+                        entry,
+                        refuse(
+                                owner,
+                                entry,
+                                request.action() == Action.REFUSE
+                                        ? refusal
+                                        : new NestedRefusal(refusal),
+                                micros),
+                        micros);
             }
-            case STORE -> {
-                OutboxEntry stored = resultOf(entry, content, micros);
-                handlers.context().get().waits(stored.target(), stored.name());
-                rows.add(owner, stored, micros);
-            }
-            case REFUSE ->
-                    result =
-                            refuse(
-                                    owner,
-                                    entry,
-                                    (EntityResult.Refused) EntityResult.decode(content),
-                                    micros);
-            case DROP -> {
-                // the message that the operator has seen may be delivered by now
-                if (OutboxLayout.isQueue(item)
-                        && OutboxLayout.Queue.in(rows.store().head(item)).failure() == null) {
-                    return reply(false);
-                }
-            }
-            case FAIL, PARK -> {
-                boolean parks = request.action() == EntityRequest.Outbox.Action.PARK;
-                rows.fail(item, content.toUtf8(), parks, micros);
-                return result;
-            }
-            case DEFER -> {
-                rows.defer(item, Deferral.decode(content), micros);
-                return result;
-            }
-            case RETRY -> {
-                rows.retry(item, micros);
-                return result;
-            }
-        }
+            // the message that the operator has seen may be delivered by now
+            case DROP ->
+                    OutboxLayout.isQueue(item)
+                                    && OutboxLayout.Queue.in(rows.store().head(item)).failure()
+                                            == null
+                            ? reply(false)
+                            : end(item, entry, reply(true), micros);
+            case STORE ->
+                    changed(() -> store(item, entry, resultOf(entry, content, micros), micros));
+            case FAIL -> changed(() -> rows.fail(item, content.toUtf8(), micros));
+            case PARK -> changed(() -> rows.park(item, content.toUtf8(), micros));
+            case DEFER -> changed(() -> rows.defer(item, Deferral.decode(content), micros));
+            case RESCHEDULE ->
+                    changed(() -> rows.reschedule(item, Reschedule.decode(content), micros));
+            case RETRY -> changed(() -> rows.retry(item, micros));
+            case LOG_ATTEMPT ->
+                    reply(
+                            rows.logAttempt(
+                                    item, entry, TaskProgress.read(new BytesReader(content))));
+        };
+    }
+
+    /// Removes an item, unless the handler that its end has caused has failed.
+    private EntityResult end(EntityName item, OutboxEntry entry, EntityResult result, long micros) {
         if (!(result instanceof EntityResult.Value)) {
             return result;
         }
         rows.removeFirst(item, entry, micros);
         return reply(true);
+    }
+
+    private void store(EntityName item, OutboxEntry task, OutboxEntry result, long micros) {
+        handlers.context().get().waits(result.target(), result.name());
+        rows.storeResult(item, task, result, micros);
+    }
+
+    private static EntityResult changed(Runnable change) {
+        change.run();
+        return reply(true);
+    }
+
+    private Refusal refusalOf(EntityResult.Refused refused) {
+        return refused.toRefusal(
+                refused.type().isEmpty()
+                        ? EntityFormats.STANDARD
+                        : handlers.type(refused.type()).formats());
     }
 
     private static EntityResult reply(boolean hasChanged) {
@@ -111,7 +139,7 @@ final class OutboxWrites {
     @Nullable EntityException deliver(EntityName queue, OutboxEntry first, long micros) {
         EntityResult result = run(queue.owner(), first, micros);
         if (result instanceof EntityResult.Refused refused) {
-            result = refuse(queue.owner(), first, refused, micros);
+            result = refuse(queue.owner(), first, refusalOf(refused), micros);
         }
         if (result instanceof EntityResult.Failed(EntityException cause)) {
             return cause;
@@ -139,10 +167,9 @@ final class OutboxWrites {
     /// Runs the sender's handler for a refusal, or keeps the entry aside.
     ///
     /// @return a value or a failure
-    private EntityResult refuse(
-            EntityName owner, OutboxEntry entry, EntityResult.Refused refused, long micros) {
+    private EntityResult refuse(EntityName owner, OutboxEntry entry, Refusal refusal, long micros) {
         EntityType sender = handlers.types().get(owner.type());
-        Refusal refusal = refused.toRefusal(handlers.type(refused.type()).formats());
+
         String cause = "it was refused: " + refusal.getMessage();
         if (rows.isOrphan(owner, entry)) {
             return keepAside(owner, entry, ORPHAN + cause, micros);

@@ -2,28 +2,51 @@ package dev.quorate.entities.machine;
 
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.EntityType;
+import dev.quorate.entity.LogTime;
 import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.message.Write;
 import dev.quorate.node.call.EntityCall;
 import dev.quorate.node.call.HandlerContext;
 import dev.quorate.types.Bytes;
-import java.util.ArrayList;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
-/// The messages and tasks of one call of a handler, checked and encoded (rule M10).
+/// The messages and tasks that one call of a handler creates or cancels, checked and encoded (rule
+/// M10).
 final class Outgoing {
+    /// The time of an item without a delay.
+    static final long AT_ONCE = 0;
+
     private final Handlers handlers;
     private final Handlers.Place place;
     private final long micros;
-    private final List<OutboxEntry> entries = new ArrayList<>(0);
+
+    /// By their ids.
+    private final Map<String, Item> items = new LinkedHashMap<>();
+
+    /// The rows of stored items, and their sizes.
+    private final Map<EntityName, Long> cancelled = new LinkedHashMap<>();
+
     private final Set<EntityName> targets = new HashSet<>();
     private long bytes;
+    private int messages;
     private int deletions;
-    private boolean awaitsHandlers;
+    private String obstacle = "";
+
+    /// @param entry its generation counts the deletions of this call
+    /// @param dueMicros the log time until which it is delayed, or [#AT_ONCE]
+    record Item(String id, OutboxEntry entry, long dueMicros) {}
 
     Outgoing(Handlers handlers, Handlers.Place place, long micros) {
         this.handlers = handlers;
@@ -35,29 +58,54 @@ final class Outgoing {
         return place;
     }
 
-    /// Their generations count the deletions of this call.
-    List<OutboxEntry> entries() {
-        return entries;
+    Collection<Item> items() {
+        return items.values();
     }
 
     long bytes() {
         return bytes;
     }
 
+    Set<EntityName> cancelled() {
+        return cancelled.keySet();
+    }
+
+    long cancelledBytes() {
+        return cancelled.values().stream().mapToLong(Long::longValue).sum();
+    }
+
     int deletions() {
         return deletions;
     }
 
-    /// Whether it has started a task before this node has registered any.
-    boolean awaitsHandlers() {
-        return awaitsHandlers;
+    /// Why the call must be retried later; empty if its items can be stored.
+    String obstacle() {
+        return obstacle;
     }
 
     void deleted() {
         deletions++;
     }
 
-    void send(String type, String key, Write<?> message, CallGuard guard) {
+    /// The time of a delayed item. It is never that of this call, so that an item which creates
+    /// itself again lets others run.
+    long dueMicros(Instant time) {
+        EntityLimits.requireWithinReach(time, LogTime.instant(micros));
+        return Math.max(micros + 1, LogTime.micros(time));
+    }
+
+    /// Adds a message.
+    ///
+    /// @param isUsed tests whether a stored message has an id
+    /// @return the id. Those of delayed messages are sorted as they were sent, and so are their
+    ///   timers (rule M4)
+    String send(
+            String type,
+            String key,
+            Write<?> message,
+            long dueMicros,
+            Predicate<String> isUsed,
+            CallGuard guard) {
         requireFeature(guard);
         EntityRequest.Call call =
                 EntityRequest.Call.of(
@@ -66,21 +114,61 @@ final class Outgoing {
             throw guard.tooMuch("sends to more than " + EntityLimits.TARGETS + " entities");
         }
         handlers.context().get().waits(type, call.message());
-        add(OutboxEntry.ofMessage(call, micros, deletions, /* isResult= */ false), guard);
+        String id;
+        do {
+            // a timer and the write behind it may have the same log time
+            id = HexFormat.of().toHexDigits(micros) + HexFormat.of().toHexDigits(messages++);
+        } while (dueMicros != AT_ONCE && isUsed.test(id));
+        add(
+                new Item(
+                        id,
+                        OutboxEntry.ofMessage(call, micros, deletions, /* isResult= */ false),
+                        dueMicros),
+                guard);
+        return id;
     }
 
-    String start(EntityType sender, Object task, CallGuard guard) {
+    /// @param queue empty for none
+    String start(EntityType sender, Object task, String queue, long dueMicros, CallGuard guard) {
         requireFeature(guard);
         HandlerContext node = handlers.context().get();
         String id = uuid(node.randomId(), node.randomId());
         Class<?> type = handlers.tasks().classOf(task);
         if (type == null) {
-            awaitsHandlers = true;
-        } else {
-            Bytes payload = handlers.tasks().formatOf(sender, type).encodeRequest(task);
-            add(OutboxEntry.ofTask(id, type.getSimpleName(), payload, micros, deletions), guard);
+            obstacle =
+                    "the handler starts a task on a node that has registered none: call register"
+                            + " with Tasks on every node";
+            return id;
         }
+        Bytes payload = handlers.tasks().formatOf(sender, type).encodeRequest(task);
+        long keyHash = node.hasTaskScheduling() ? handlers.tasks().keyHashOf(type, task) : 0;
+        OutboxEntry entry =
+                OutboxEntry.ofTask(id, type.getSimpleName(), payload, micros, deletions)
+                        .with(OutboxEntry.Order.of(queue, keyHash));
+        add(new Item(id, entry, dueMicros), guard);
         return id;
+    }
+
+    /// Cancels an item that no node can have begun (rule M15).
+    ///
+    /// @param heads reads the rows of the entity's outbox
+    boolean cancel(
+            EntityName owner, String id, Function<EntityName, EntityHead> heads, CallGuard guard) {
+        requireFeature(guard);
+        Item own = items.remove(id);
+        if (own != null) {
+            bytes -= own.entry().bytes();
+            return true;
+        }
+        for (EntityName row :
+                List.of(OutboxLayout.delayedOf(owner, id), OutboxLayout.queuedOf(owner, id))) {
+            OutboxEntry stored = OutboxEntry.in(heads.apply(row));
+            if (stored != null) {
+                guard.write(0);
+                return cancelled.put(row, stored.bytes()) == null;
+            }
+        }
+        return false;
     }
 
     /// Of version 4, since some systems check that.
@@ -100,13 +188,20 @@ final class Outgoing {
         }
     }
 
-    private void add(OutboxEntry entry, CallGuard guard) {
+    private void add(Item item, CallGuard guard) {
+        OutboxEntry entry = item.entry();
         guard.write(entry.bytes());
-        if (entries.size() == EntityLimits.OUTBOX_ITEMS) {
+        if (items.size() == EntityLimits.OUTBOX_ITEMS) {
             throw guard.tooMuch(
                     "has more than " + EntityLimits.OUTBOX_ITEMS + " messages and tasks");
         }
-        entries.add(entry);
+        boolean waits = item.dueMicros() != AT_ONCE || !entry.order().queue().isEmpty();
+        if (waits && !handlers.context().get().hasTaskScheduling()) {
+            obstacle =
+                    "the handler uses a delay or a queue of tasks, which need cluster version 7:"
+                            + " upgrade all nodes, and finalize the upgrade";
+        }
+        items.put(item.id(), item);
         bytes += entry.bytes();
     }
 }

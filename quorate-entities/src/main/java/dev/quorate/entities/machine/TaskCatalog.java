@@ -6,6 +6,8 @@ import dev.quorate.entity.EntityFormats;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.StoredType;
 import dev.quorate.entity.Tasks;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.Hash64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -82,6 +84,15 @@ final class TaskCatalog {
         }
         tasks = known.on(own, (_, _) -> null);
         return own;
+    }
+
+    /// The hash of a task's fairness key, which is never 0; 0 for none.
+    ///
+    /// @param type from [#classOf]
+    long keyHashOf(Class<?> type, Object task) {
+        String key = Objects.requireNonNull(find(type.getSimpleName())).handler().fairnessKey(task);
+        long hash = key == null ? 0 : Hash64.of(Bytes.utf8(key));
+        return key != null && hash == 0 ? 1 : hash;
     }
 
     /// @param sender has the modules of Jackson; null if it is not hosted

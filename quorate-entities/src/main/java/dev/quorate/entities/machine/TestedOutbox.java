@@ -3,9 +3,9 @@ package dev.quorate.entities.machine;
 import dev.quorate.api.StateMachine;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.effect.Revision;
-import dev.quorate.entity.EntityFormats;
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.Tasks;
 import dev.quorate.entity.wire.EntityRequest;
-import dev.quorate.entity.wire.EntityRequest.Outbox.Action;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.kv.keyspace.EntityName;
@@ -59,8 +59,11 @@ public final class TestedOutbox {
     ///
     /// @param type of the target; for a task, of its entity
     /// @param key the same
-    /// @param taskId empty for a message
-    public record Item(String type, String key, Object content, String taskId) {}
+    /// @param id of a task, or of a delayed message; otherwise empty
+    /// @param dueMicros the time of its row
+    /// @param queue of a task; empty for none
+    public record Item(
+            String type, String key, Object content, String id, long dueMicros, String queue) {}
 
     TestedOutbox(NodeHandlers node, EntityMachine machine, Log log) {
         this.node = node;
@@ -96,15 +99,51 @@ public final class TestedOutbox {
     private List<Item> items(String kind) {
         return rowsOf(kind).stream()
                 .sorted(Comparator.comparingLong(row -> entryOf(row).createdMicros()))
-                .map(row -> itemOf(row.owner(), entryOf(row)))
+                .map(row -> itemOf(row, entryOf(row)))
                 .toList();
     }
 
-    private Item itemOf(EntityName owner, OutboxEntry entry) {
+    private Item itemOf(EntityName row, OutboxEntry entry) {
+        EntityName owner = row.owner();
         Object content = handlers.decode(owner, entry);
+        long dueMicros = machine.keyspace().entities().head(row).timerMicros();
         return entry.isTask()
-                ? new Item(owner.type(), owner.name().toUtf8(), content, entry.key())
-                : new Item(entry.target(), entry.key(), content, "");
+                ? new Item(
+                        owner.type(),
+                        owner.name().toUtf8(),
+                        content,
+                        entry.key(),
+                        dueMicros,
+                        entry.order().queue())
+                : new Item(
+                        entry.target(),
+                        entry.key(),
+                        content,
+                        row.isDelayed() ? row.rest() : "",
+                        dueMicros,
+                        "");
+    }
+
+    /// The messages and tasks that wait for their time, the earliest first.
+    public List<Item> delayed() {
+        return items(EntityName.DELAYED).stream()
+                .sorted(Comparator.comparingLong(Item::dueMicros))
+                .toList();
+    }
+
+    /// The tasks that wait behind another one, in the order of each queue.
+    public List<Item> queued() {
+        List<Item> all = new ArrayList<>();
+        for (EntityName first : rowsOf(OutboxLayout.QUEUED)) {
+            if (entryOf(first).order().previous().isEmpty()) {
+                for (String id = first.rest(); !id.isEmpty(); ) {
+                    EntityName row = OutboxLayout.queuedOf(first.owner(), id);
+                    all.add(itemOf(row, entryOf(row)));
+                    id = entryOf(row).order().next();
+                }
+            }
+        }
+        return all;
     }
 
     public List<Item> messages() {
@@ -161,33 +200,56 @@ public final class TestedOutbox {
     ///
     /// @param result null for none
     public void finish(Item task, @Nullable Write<?> result) {
-        Bytes call =
-                result == null
-                        ? Bytes.EMPTY
-                        : EntityRequest.Call.of(
-                                        handlers.type(task.type()), task.key(), result, null)
-                                .encode();
-        if (!end(task, Action.FINISH, call)) {
-            var _ = end(task, Action.STORE, call);
-        }
+        end(task, TaskAttempt.resultOf(handlers, EntityName.of(task.type(), task.key()), result));
     }
 
     /// Ends a task with a refusal.
     public void refuse(Item task, Refusal refusal) {
-        EntityFormats formats = handlers.type(task.type()).formats();
-        var _ =
-                end(
-                        task,
-                        Action.REFUSE,
-                        EntityResult.Refused.of(task.type(), formats, refusal).encode());
+        end(task, TaskAttempt.refusalOf(handlers, EntityName.of(task.type(), task.key()), refusal));
     }
 
-    private boolean end(Item task, Action action, Bytes content) {
-        String name = Objects.requireNonNull(node.tasks().classOf(task.content())).getSimpleName();
-        String id = OutboxLayout.TASK + name + "#" + task.taskId();
-        return log.evaluate(
-                        new EntityRequest.Outbox(task.type(), task.key(), id, action, 0, content))
-                instanceof EntityResult.Value;
+    private void end(Item task, OutboxChange change) {
+        rowsOf(OutboxLayout.TASK).stream()
+                .filter(row -> entryOf(row).key().equals(task.id()))
+                .findFirst()
+                .ifPresent(row -> apply(row, 0, change));
+    }
+
+    private void apply(EntityName row, long dueMicros, OutboxChange change) {
+        if (log.evaluate(change.requestFor(row, dueMicros))
+                        instanceof EntityResult.Failed(EntityException cause)
+                && change.fallback() != null) {
+            apply(row, dueMicros, change.fallback().apply(String.valueOf(cause.getMessage())));
+        }
+    }
+
+    /// Makes one attempt at the task that has been due longest, on this thread.
+    ///
+    /// @param code receives the exception of its handler
+    /// @return false if none is due that has a handler
+    public boolean runOne(Tasks tasks, UserCode code) {
+        log.takeDue();
+        tickets.removeIf(Ticket::isObsolete);
+        for (Ticket next :
+                tickets.stream()
+                        .filter(one -> OutboxLayout.isTask(one.name()))
+                        .sorted(Comparator.comparingLong(one -> one.head().timerMicros()))
+                        .toList()) {
+            OutboxEntry entry = entryOf(next.name());
+            Object input = handlers.decode(next.name().owner(), entry);
+            for (Tasks.Definition definition : tasks.byName().values()) {
+                if (definition.type().isInstance(input)) {
+                    apply(
+                            next.name(),
+                            next.head().timerMicros(),
+                            new TaskAttempt(next, definition, entry)
+                                    .run(node.reportingTo(() -> code))
+                                    .get());
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /// The rows of the machine, which nothing else changes meanwhile.

@@ -197,11 +197,55 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
 
     @Override
     public void send(String targetType, String key, Write<?> message) {
-        guard.run(() -> outgoing.send(targetType, key, message, guard));
+        var _ = send(targetType, key, message, Outgoing.AT_ONCE);
+    }
+
+    @Override
+    public String send(String targetType, String key, Write<?> message, Instant time) {
+        return send(targetType, key, message, outgoing.dueMicros(time));
+    }
+
+    private String send(String targetType, String key, Write<?> message, long dueMicros) {
+        return guard.use(() ->
+                outgoing.send(
+                        targetType,
+                        key,
+                        message,
+                        dueMicros,
+                        id -> !outboxRow(OutboxLayout.delayedOf(name, id)).isAbsent(),
+                        guard));
+    }
+
+    private EntityHead outboxRow(EntityName row) {
+        EntityHead head = guard.access(() -> target.head(row));
+        guard.read(head.bytes());
+        return head;
     }
 
     @Override
     public String start(Object task) {
-        return guard.use(() -> outgoing.start(type, task, guard));
+        return guard.use(() -> outgoing.start(type, task, "", Outgoing.AT_ONCE, guard));
+    }
+
+    @Override
+    public String start(Object task, Instant time) {
+        return guard.use(() -> outgoing.start(type, task, "", outgoing.dueMicros(time), guard));
+    }
+
+    @Override
+    public String enqueue(String queue, Object task) {
+        return guard.use(() -> {
+            if (EntityLimits.requireKey(queue, "the name of a queue").isEmpty()) {
+                throw new IllegalArgumentException(
+                        "the name of a queue must not be empty: use start for a task without an"
+                                + " order");
+            }
+            return outgoing.start(type, task, queue, Outgoing.AT_ONCE, guard);
+        });
+    }
+
+    @Override
+    public boolean cancel(String id) {
+        return guard.use(() -> outgoing.cancel(name, id, this::outboxRow, guard));
     }
 }

@@ -32,7 +32,7 @@ class OutboxGoldenTest {
                         new UsedSlots(owner.slot(), 0),
                         MICROS,
                         null);
-        OutboxRows rows = new OutboxRows(draft);
+        OutboxRows rows = new OutboxRows(draft, () -> true);
         OutboxEntry message =
                 OutboxEntry.ofMessage(
                         new EntityRequest.Call("stock", "é", "Reserve", 2, JSON, null),
@@ -41,13 +41,19 @@ class OutboxGoldenTest {
                         /* isResult= */ true);
         rows.add(owner, message, MICROS);
         rows.add(owner, OutboxEntry.ofTask("id", "Charge", JSON, MICROS, 3), MICROS);
-        rows.fail(
-                OutboxLayout.queueOf(owner, EntityName.of("stock", "é")),
-                "a bug",
-                /* parks= */ false,
-                MICROS + 1);
+        rows.fail(OutboxLayout.queueOf(owner, EntityName.of("stock", "é")), "a bug", MICROS + 1);
         rows.keepAside(owner, message, "refused", MICROS + 2);
         rows.deleted(owner);
+
+        EntityName other = EntityName.of("order", "{zoë}2");
+        for (String id : List.of("first", "second")) {
+            rows.add(
+                    other,
+                    OutboxEntry.ofTask(id, "Hook", JSON, MICROS, 0)
+                            .with(OutboxEntry.Order.of("hooks", 0x1234_5678))
+                            .with(TaskProgress.NONE.begun(TaskProgress.Phase.BEGUN, 2, MICROS)),
+                    MICROS);
+        }
 
         List<String> lines =
                 draft.changes().entrySet().stream()

@@ -16,6 +16,8 @@ import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.Tasks;
 import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.entity.wire.OutboxHost;
+import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.gather.QueryLimits;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.transfer.RowEffect;
@@ -72,6 +74,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Entities on a simulated cluster, with the production clients on each node. Callers are threads
@@ -80,6 +83,7 @@ public final class SimEntities extends SimProgram {
     /// Of so many seeds, one founds a compact cluster. No other variation has a factor of it.
     private static final int COMPACT_ONE_IN = 7;
 
+    private static final Duration DELAYS = Duration.ofSeconds(10);
     private static final long RETRY_NANOS = 30_000_000;
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
@@ -400,28 +404,74 @@ public final class SimEntities extends SimProgram {
         }
     }
 
-    /// Waits until all messages are delivered, and all tasks have ended.
+    /// Waits until all messages are delivered, and all tasks have ended. Delayed ones get [#DELAYS]
+    /// to become due.
     public void awaitOutboxes() {
+        for (long left = DELAYS.toMillis() / 100;
+                left > 0 && machines().anyMatch(one -> hasRows(one, EntityName.DELAYED));
+                left--) {
+            cluster.simulation().run(Duration.ofMillis(100));
+        }
         ClusterRest rest = new ClusterRest(this);
-        cluster.await(
-                "empty outboxes",
-                LIMIT,
+        Supplier<String> pending =
                 () ->
-                        ready.keySet().stream()
-                                .flatMap(node -> cluster.machines(node).values().stream())
-                                .map(replica ->
-                                        pendingIn((EntityMachine) ((Replica) replica).machine()))
-                                .filter(pending -> !pending.isEmpty())
+                        machines()
+                                .map(SimEntities::pendingIn)
+                                .filter(one -> !one.isEmpty())
                                 .findFirst()
-                                .orElseGet(rest::unfinished));
+                                .orElseGet(rest::unfinished);
+        while (true) {
+            cluster.await("empty outboxes", LIMIT, () -> hasParkedTask() ? "" : pending.get());
+            if (!hasParkedTask()) {
+                break;
+            }
+            retryParkedTasks();
+        }
         settle();
     }
 
+    private Stream<EntityMachine> machines() {
+        return ready.keySet().stream()
+                .flatMap(node -> cluster.machines(node).values().stream())
+                .map(replica -> (EntityMachine) ((Replica) replica).machine());
+    }
+
+    private static boolean hasRows(EntityMachine machine, String kind) {
+        return machine.sizes().keySet().stream()
+                .anyMatch(type -> type.contains(EntityName.OUTBOX + "." + kind));
+    }
+
+    private boolean hasParkedTask() {
+        return machines()
+                .flatMap(one -> one.oldestFailures().stream())
+                .anyMatch(SimEntities::isTakenForPoison);
+    }
+
+    private static boolean isTakenForPoison(OutboxItem item) {
+        return item.isParkedTask() && item.error().contains("in isolation");
+    }
+
+    /// Three crashes during the attempts of one task park it, although it has not caused them. An
+    /// operator then retries it.
+    private void retryParkedTasks() {
+        run(_ ->
+                call(
+                        false,
+                        node -> {
+                            OutboxHost outbox = node.entities().outbox().orElseThrow();
+                            outbox.items(null, null, /* onlyFailing= */ true, 1_000).stream()
+                                    .filter(SimEntities::isTakenForPoison)
+                                    .forEach(one -> outbox.retry(one.type(), one.key(), one.id()));
+                            return true;
+                        }));
+        count("retries of parked tasks");
+        cluster.simulation().run(Duration.ofMillis(100));
+    }
+
     private static String pendingIn(EntityMachine machine) {
-        for (String type : machine.sizes().keySet()) {
-            if (type.contains(EntityName.OUTBOX + ".to.")
-                    || type.contains(EntityName.OUTBOX + ".task.")) {
-                return type
+        for (String kind : List.of("to.", EntityName.TASK)) {
+            if (hasRows(machine, kind)) {
+                return kind
                         + machine.oldestFailures().stream()
                                 .map(one -> "; " + one.what() + ": " + one.error())
                                 .collect(Collectors.joining());

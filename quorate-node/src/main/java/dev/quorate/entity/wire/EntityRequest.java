@@ -144,12 +144,29 @@ public sealed interface EntityRequest {
             /// fails.
             DROP,
             /// Records the [Deferral] in the content, and retries within its time.
-            DEFER
+            DEFER,
+            /// Like [#REFUSE], for the refusal of a call that the task has made.
+            REFUSE_NESTED,
+            /// Records a failure of a task, with the time of its next attempt.
+            RESCHEDULE,
+            /// Compares and sets the record of a task's attempts.
+            LOG_ATTEMPT;
+
+            /// What a cluster needs for it.
+            public ClusterFeature feature() {
+                return switch (this) {
+                    case FINISH, STORE, REFUSE, FAIL, PARK, RETRY, DROP, DEFER ->
+                            ClusterFeature.OUTBOX;
+                    case REFUSE_NESTED, RESCHEDULE, LOG_ATTEMPT -> ClusterFeature.TASK_SCHEDULING;
+                };
+            }
         }
 
         /// Whether it may run a handler of the entity.
         public boolean runsHandler() {
-            return action == Action.REFUSE || (action == Action.FINISH && !content.isEmpty());
+            return action == Action.REFUSE
+                    || action == Action.REFUSE_NESTED
+                    || (action == Action.FINISH && !content.isEmpty());
         }
     }
 

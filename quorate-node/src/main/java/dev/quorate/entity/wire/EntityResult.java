@@ -29,7 +29,8 @@ public sealed interface EntityResult {
             if (refusal instanceof ReceivedRefusal received) {
                 return received.encoded();
             }
-            Object reason = refusal.reason(Object.class).orElseThrow();
+            // the refusal of a client's call has no class for its reason
+            Object reason = refusal.reason(Object.class).orElseGet(refusal::getMessage);
             Class<?> kind = EntityFormats.classOf(reason);
             return new Refused(
                     type, kind.getSimpleName(), formats.lenient(kind).encodeReply(reason));

@@ -1,19 +1,31 @@
 package dev.quorate.entity.wire;
 
 import java.util.List;
+import java.util.Objects;
 
 /// The outboxes in the replicas of one node, as JSON over the links.
 ///
 /// @param failing the types of senders with items that fail, are parked or are kept aside
 /// @param delayMicros how long the oldest item that this node should start has been due
 /// @param delayed names that item, and why it waits; empty for none
+/// @param full the types of senders with outboxes that are almost full
 public record OutboxReport(
-        List<Backlog> backlog, List<Failing> failing, long delayMicros, String delayed) {
+        List<Backlog> backlog,
+        List<Failing> failing,
+        long delayMicros,
+        String delayed,
+        List<Full> full) {
     /// Follows the sender's type in the types of these rows.
     public static final String ROWS = "#outbox";
 
     /// Empty outboxes.
-    public static final OutboxReport NONE = new OutboxReport(List.of(), List.of(), 0, "");
+    public static final OutboxReport NONE =
+            new OutboxReport(List.of(), List.of(), 0, "", List.of());
+
+    /// Reports of earlier releases have no full outboxes.
+    public OutboxReport {
+        full = Objects.requireNonNullElse(full, List.of());
+    }
 
     /// Whether the sizes of a type count rows of outboxes, and no entities.
     public static boolean isOfOutbox(String type) {
@@ -23,7 +35,8 @@ public record OutboxReport(
     /// The items of one kind.
     ///
     /// @param type of the senders
-    /// @param kind `message.` and a type of targets, `task.` and a class of tasks, or `aside`
+    /// @param kind `message.` and a type of targets, `task.` and a class of tasks, `queued`,
+    ///   `delayed` or `aside`
     public record Backlog(String type, String kind, long count, long bytes) {
         /// Whether these are tasks.
         public boolean hasTasks() {
@@ -33,4 +46,9 @@ public record OutboxReport(
 
     /// The failing items of one type of senders; a queue counts once.
     public record Failing(long count, OutboxItem oldest) {}
+
+    /// The outboxes of one type that are almost full.
+    ///
+    /// @param key of one of their entities
+    public record Full(String type, String key, long count) {}
 }

@@ -26,6 +26,11 @@ final class ReceivedRefusal extends Refusal {
     }
 
     @Override
+    public boolean isReplyToCall() {
+        return true;
+    }
+
+    @Override
     public <T> Optional<T> reason(Class<T> type) {
         return withPermitted(type)
                 .filter(one -> one.getSimpleName().equals(encoded.kind()))

@@ -30,7 +30,12 @@ public record TimerFailure(int attempts, long dueMicros, long retryMicros, Strin
 
     /// The same failure with an attempt no later than at this log time.
     public TimerFailure retriedBy(long micros) {
-        return new TimerFailure(attempts, dueMicros, Math.min(retryMicros, micros), cause);
+        return retriedAt(Math.min(retryMicros, micros));
+    }
+
+    /// The same failure with an attempt at this log time.
+    public TimerFailure retriedAt(long micros) {
+        return new TimerFailure(attempts, dueMicros, micros, cause);
     }
 
     /// The value of its row.

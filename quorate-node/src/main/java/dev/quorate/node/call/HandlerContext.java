@@ -19,6 +19,11 @@ public interface HandlerContext {
                 }
 
                 @Override
+                public boolean hasTaskScheduling() {
+                    return false;
+                }
+
+                @Override
                 public String whySuspended() {
                     return "its node is starting";
                 }
@@ -31,6 +36,11 @@ public interface HandlerContext {
 
     /// Whether the cluster version has [dev.quorate.types.ClusterFeature#ENTITY_EFFECTS].
     default boolean hasEffects() {
+        return true;
+    }
+
+    /// Whether the cluster version has [dev.quorate.types.ClusterFeature#TASK_SCHEDULING].
+    default boolean hasTaskScheduling() {
         return true;
     }
 

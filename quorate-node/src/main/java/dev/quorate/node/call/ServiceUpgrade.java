@@ -134,6 +134,11 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         }
 
         @Override
+        public boolean hasTaskScheduling() {
+            return ClusterFeature.TASK_SCHEDULING.isIn(zero.view().version());
+        }
+
+        @Override
         public void checkTasks(Tasks tasks) {
             register(tasks);
         }

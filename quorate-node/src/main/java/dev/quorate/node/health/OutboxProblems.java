@@ -10,10 +10,12 @@ import dev.quorate.types.NodeId;
 import dev.quorate.types.PrintableText;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 /// The lasting problems of messages and tasks. Pure.
 final class OutboxProblems {
@@ -26,18 +28,34 @@ final class OutboxProblems {
         List<Problem> all = new ArrayList<>();
         String pause = TaskPause.causeIn(evidence.metadata());
         Map<String, OutboxReport.Failing> failing = new TreeMap<>();
+        Map<String, OutboxReport.Full> full = new TreeMap<>();
         boolean hasTasks = false;
         for (HealthReport report : evidence.reports()) {
             OutboxReport own =
                     Objects.requireNonNullElse(report.handlers(), HandlerReport.NONE).outbox();
             own.failing()
                     .forEach(one -> failing.merge(one.oldest().type(), one, OutboxProblems::merge));
+            own.full()
+                    .forEach(one ->
+                            full.merge(
+                                    one.type(),
+                                    one,
+                                    BinaryOperator.maxBy(
+                                            Comparator.comparingLong(OutboxReport.Full::count))));
             hasTasks |= own.backlog().stream().anyMatch(OutboxReport.Backlog::hasTasks);
             if (own.delayMicros() > DELAY_MICROS_MAX && pause.isEmpty()) {
                 all.add(delayed(report.id(), own, Layout.isCompact(evidence.metadata())));
             }
         }
         failing.values().forEach(one -> all.add(failing(one)));
+        full.values().forEach(one -> all.add(full(one)));
+        for (String name : TaskPause.classesIn(evidence.metadata())) {
+            all.add(
+                    Problem.Kind.TASKS_PAUSED.warning(
+                            name,
+                            "An operator has paused the tasks of class %s.".formatted(name),
+                            "Let them run with `quorate outbox --resume %s`.".formatted(name)));
+        }
         if (hasTasks && !pause.isEmpty()) {
             all.add(
                     Problem.Kind.TASKS_PAUSED.warning(
@@ -68,21 +86,31 @@ final class OutboxProblems {
                                 oldest.type(),
                                 items.count(),
                                 oldest.what(),
-                                PrintableText.line(
-                                        oldest.key()
-                                                .substring(
-                                                        0,
-                                                        Math.min(
-                                                                KEY_LENGTH_MAX,
-                                                                oldest.key().length()))),
+                                printable(oldest.key()),
                                 LogTime.instant(oldest.createdMicros())
                                         .truncatedTo(ChronoUnit.SECONDS),
                                 PrintableText.line(oldest.error())),
                 (oldest.retryMicros() == Long.MAX_VALUE
                                 ? "It waits for an operator."
-                                : "It is retried at least every five minutes.")
-                        + " `quorate outbox %s --failing` lists them. `quorate outbox %1$s KEY --retry ID` tries one now, and `quorate outbox %1$s KEY --drop ID` removes it."
+                                : "Its next attempt is at "
+                                        + LogTime.instant(oldest.retryMicros())
+                                                .truncatedTo(ChronoUnit.SECONDS)
+                                        + ".")
+                        + " `quorate outbox %s --failing` lists them. `quorate outbox %1$s KEY --retry ID` tries one now, and `quorate outbox %1$s KEY --drop ID` removes it. The options --retry-all and --drop-all change many."
                                 .formatted(oldest.type()));
+    }
+
+    private static String printable(String key) {
+        return PrintableText.line(key.substring(0, Math.min(KEY_LENGTH_MAX, key.length())));
+    }
+
+    private static Problem full(OutboxReport.Full outboxes) {
+        return Problem.Kind.OUTBOX_FAILING.warning(
+                outboxes.type() + " (full)",
+                "Outboxes of entity %s are full or almost full, at least %d, among them that of key %s. A full one rejects each write that sends a message or starts a task."
+                        .formatted(outboxes.type(), outboxes.count(), printable(outboxes.key())),
+                "`quorate outbox %s KEY` lists the items. Correct what fails or is paused; `quorate outbox %1$s --aside --drop-all` removes the items that are kept aside."
+                        .formatted(outboxes.type()));
     }
 
     private static Problem delayed(NodeId node, OutboxReport report, boolean isCompact) {

@@ -22,6 +22,15 @@ public record EntityName(String type, Bytes name) {
     /// The kind of the rows that mark the failing items of an outbox.
     public static final String FAILING = "failing";
 
+    /// The kind of the row that marks an outbox that is almost full.
+    public static final String FULL = "full";
+
+    /// The kind of the messages and tasks that wait for their time.
+    public static final String DELAYED = "delayed";
+
+    /// Begins the kinds of tasks that are due, or wait for a retry.
+    public static final String TASK = "task.";
+
     /// No part of UTF-8.
     private static final byte SEPARATOR = -1;
 
@@ -57,6 +66,11 @@ public record EntityName(String type, Bytes name) {
     /// Whether it is from [#inOutbox].
     public boolean isInOutbox() {
         return type.contains(OUTBOX);
+    }
+
+    /// Whether its kind is [#DELAYED]. Its time is then a timer, which the leader fires.
+    public boolean isDelayed() {
+        return type.endsWith(OUTBOX + "." + DELAYED);
     }
 
     /// The kind that [#inOutbox] has got.

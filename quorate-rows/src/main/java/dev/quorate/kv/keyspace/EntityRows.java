@@ -78,7 +78,10 @@ public final class EntityRows {
         keys.change(row, encoded);
         keys.changed(name, old, next);
         boolean hasAnotherTime = old.timerMicros() != next.timerMicros();
-        TimerIndex index = name.isInOutbox() ? outbox.changed(name, hasAnotherTime) : timers;
+        TimerIndex index =
+                name.isInOutbox() && !name.isDelayed()
+                        ? outbox.changed(name, next, hasAnotherTime)
+                        : timers;
         if (hasAnotherTime) {
             if (old.timerMicros() != Cell.NEVER) {
                 keys.change(index.rowOf(timerOf(name, old)), null);
@@ -98,7 +101,8 @@ public final class EntityRows {
     }
 
     private static TimerIndex.Timer timerOf(EntityName name, EntityHead head) {
-        return new TimerIndex.Timer(name.slot(), head.timerMicros(), name.encode());
+        return new TimerIndex.Timer(
+                OutboxIndex.partitionOf(name), head.timerMicros(), name.encode());
     }
 
     /// Stores a head that an effect, a move or a transaction brings; null removes it.
@@ -178,6 +182,7 @@ public final class EntityRows {
         if (next != null) {
             writable.follow(next, /* exists= */ true);
         }
+        outbox.ownershipChanged();
     }
 
     /// The stored entities by type, including those of moving vShards. Any thread.

@@ -6,16 +6,18 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the next timer of a group. The rows are sorted by slot and then by time, and a priority
 /// queue merges the slots. So a locked or moving slot is skipped at once, however many timers it
-/// has. One lane owns it.
+/// has. For tasks with a fairness key, its hash takes the place of the slot. One lane owns it.
 final class TimerIndex {
     private final RowSource stored;
     private final Bytes prefix;
@@ -25,6 +27,9 @@ final class TimerIndex {
     private final Map<Integer, Timer> bySlot = new HashMap<>();
 
     private final TreeSet<Timer> byTime = new TreeSet<>();
+
+    /// The slots whose bounds are not in [#byTime].
+    private final BitSet suspended = new BitSet();
 
     /// @param name an encoded [EntityName]
     record Timer(int slot, long micros, Bytes name) implements Comparable<Timer> {
@@ -79,7 +84,23 @@ final class TimerIndex {
             byTime.remove(bound);
         }
         bySlot.put(timer.slot(), timer);
-        byTime.add(timer);
+        if (!suspended.get(timer.slot())) {
+            byTime.add(timer);
+        }
+    }
+
+    /// Hides the timers of a slot, so that no search has to skip it.
+    void suspend(int slot) {
+        suspended.set(slot);
+        Optional.ofNullable(bySlot.get(slot)).ifPresent(byTime::remove);
+    }
+
+    /// Ends a suspension, if there is one.
+    void resume(int slot) {
+        if (suspended.get(slot)) {
+            suspended.clear(slot);
+            Optional.ofNullable(bySlot.get(slot)).ifPresent(byTime::add);
+        }
     }
 
     /// A time before which no timer of the free slots is due.
@@ -145,21 +166,15 @@ final class TimerIndex {
         return List.copyOf(found);
     }
 
-    /// Passes the first timer of the free slots that is due. It is not found again, unless an
-    /// earlier one of its slot is added.
-    ///
-    /// @return null for none
-    @Nullable Timer pass(long micros, IntPredicate isFree) {
-        Timer first = due(micros, isFree);
-        if (first != null) {
-            byTime.remove(first);
-            bySlot.remove(first.slot());
-            Timer next = seek(RowOrder.after(rowOf(first)), first.slot() + 1);
-            if (next != null) {
-                added(next);
-            }
+    /// Passes a timer that [#due] has returned. It is not found again, unless an earlier one of its
+    /// slot is added.
+    void pass(Timer first) {
+        byTime.remove(first);
+        bySlot.remove(first.slot());
+        Timer next = seek(RowOrder.after(rowOf(first)), first.slot() + 1);
+        if (next != null) {
+            added(next);
         }
-        return first;
     }
 
     private @Nullable Timer seek(Bytes from, int endSlot) {

@@ -11,6 +11,7 @@ import dev.quorate.message.Write;
 import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.types.KeySlot;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -103,6 +104,56 @@ class StuckTasksTest {
     @Test
     void sendersTakeTurnsHoweverManyTasksOneHas() {
         new Backlog(new Start(2_500, 0), 2, Duration.ofSeconds(1), Duration.ofSeconds(2)).run(1);
+    }
+
+    /// All tasks are of one entity, so only their keys can give them turns, and tickets.
+    @Test
+    void aTenantWhoseTasksFailSlowlyDoesNotDelayAnother() {
+        new ApplicationScenario() {
+            @Override
+            public String label() {
+                return "stuck-tenant";
+            }
+
+            @Override
+            public void play(SimCluster cluster) {
+                Entities entities = Entities.of(BOX);
+                SimEntities program = new SimEntities(cluster, entities, entities);
+                program.tasks =
+                        scheduler ->
+                                Tasks.of()
+                                        .on(
+                                                Job.class,
+                                                4,
+                                                (_, job) -> {
+                                                    if (job.content().isEmpty()) {
+                                                        scheduler.sleep(TIMEOUT.toNanos());
+                                                        throw new IOException(
+                                                                "the endpoint does not answer");
+                                                    }
+                                                    program.count("healthy");
+                                                    return null;
+                                                })
+                                        .withFairness(Job.class, Job::content);
+                try {
+                    program.start(
+                            StoreScenario.STORE_CALM
+                                    .config(program.random)
+                                    .withRoomForServices()
+                                    .withLargeSegments(),
+                            1);
+                    program.run(client -> client.ask(BOX, "shared", new Start(2_500, 0)));
+                    cluster.simulation().run(TIMEOUT.multipliedBy(2).plus(SOON));
+                    for (int round = 1; round <= ROUNDS; round++) {
+                        program.run(client -> client.ask(BOX, "shared", new Start(1, 1)));
+                        cluster.simulation().run(SOON);
+                        assertThat(program.counts.getOrDefault("healthy", 0)).isEqualTo(round);
+                    }
+                } finally {
+                    program.close();
+                }
+            }
+        }.run(1);
     }
 
     @Test

@@ -13,7 +13,7 @@ export async function entitiesPage() {
         ['Entities', one => number(one.count)],
         ['Size', one => bytes(one.bytes)],
       ], all.types, all.unknown ? `The sizes are not known: ${all.unknown}.` : 'This cluster stores no entities.')),
-    card('outbox', outbox.paused ? `Outboxes; tasks wait for an operator after ${outbox.paused}` : 'Outboxes',
+    card('outbox', outboxTitle(outbox),
       table([
         ['Sender', one => one.type, 'long'],
         ['Kind', one => one.kind, 'long'],
@@ -29,4 +29,10 @@ export async function entitiesPage() {
         ['Error', one => one.error, 'long'],
       ], outbox.oldest, 'None fails.')),
   ];
+}
+
+function outboxTitle({ paused, paused_classes: classes = [] }) {
+  return ['Outboxes',
+    paused && `tasks wait for an operator after ${paused}`,
+    classes.length && `paused classes of tasks: ${classes.join(', ')}`].filter(Boolean).join('; ');
 }

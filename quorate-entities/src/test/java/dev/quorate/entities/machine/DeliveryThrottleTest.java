@@ -2,14 +2,14 @@ package dev.quorate.entities.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.entities.machine.SenderRests.Backlog;
+import dev.quorate.entities.machine.DeliveryThrottle.Backlog;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class SenderRestsTest {
-    private final SenderRests rests = new SenderRests();
+class DeliveryThrottleTest {
+    private final DeliveryThrottle throttle = new DeliveryThrottle();
     private long nowMillis;
 
     /// The rest after some rounds with a steady rate of writes.
@@ -18,12 +18,12 @@ class SenderRestsTest {
         for (int round = 0; round < 3; round++) {
             long millis = restMillis + deliveryMillis;
             for (int i = 0; i < writesPerSecond * millis / 1_000; i++) {
-                rests.wrote(7);
+                throttle.wrote(7);
             }
             nowMillis += millis;
             restMillis =
                     TimeUnit.NANOSECONDS.toMillis(
-                            rests.after(
+                            throttle.after(
                                     7,
                                     TimeUnit.MILLISECONDS.toNanos(nowMillis),
                                     TimeUnit.MILLISECONDS.toNanos(deliveryMillis),
@@ -43,7 +43,7 @@ class SenderRestsTest {
         "a burst stops deliveries for at most a second, 10000, LARGE, 200, 1000",
         "a burst that has filled its outbox needs deliveries, 10000, ALMOST_FULL, 40, 10"
     })
-    void theRestFollowsTheWritesAndTheBacklog(
+    void thePauseFollowsTheWritesAndTheBacklog(
             String what, int writesPerSecond, Backlog backlog, long deliveryMillis, long expected) {
         assertThat(restMillis(writesPerSecond, backlog, deliveryMillis))
                 .as(what)
@@ -55,9 +55,9 @@ class SenderRestsTest {
         assertThat(restMillis(10_000, Backlog.LARGE, 40)).isEqualTo(640);
 
         for (int i = 0; i < 1_000; i++) {
-            rests.wrote(7);
+            throttle.wrote(7);
         }
         long endNanos = TimeUnit.MILLISECONDS.toNanos(nowMillis + 680);
-        assertThat(rests.after(7, endNanos, 40_000_000, Backlog.LARGE)).isEqualTo(100_000_000);
+        assertThat(throttle.after(7, endNanos, 40_000_000, Backlog.LARGE)).isEqualTo(100_000_000);
     }
 }

@@ -1,21 +1,20 @@
 package dev.quorate.entities.machine;
 
-import dev.quorate.entity.EntityLimits;
 import dev.quorate.types.KeySlot;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
-/// Decides how long the slot of a sender stays unlocked after a delivery. A rest lets the sender's
-/// own writes through, and delays its messages. Thread-safe.
-final class SenderRests {
-    /// A sender that writes rests for so many times the duration of its delivery; any other for
-    /// this fraction of it, in which a waiting write gets its turn.
+/// Decides for how long the deliveries of a slot pause after one that has locked it. The pause lets
+/// the sender's own writes through, and delays its messages. Thread-safe.
+final class DeliveryThrottle {
+    /// If the sender is being written, the pause is this multiple of the delivery's duration.
+    /// Otherwise it is this fraction of it, in which a waiting write gets its turn.
     private static final int FACTOR = 4;
 
     private static final long NANOS_MAX = 100_000_000;
 
-    /// The same for a burst. Its backlog grows with any rest, so its writes go first.
+    /// The multiple for a burst. Its backlog grows with any pause, so its writes go first.
     private static final int BURST_FACTOR = 16;
 
     private static final long BURST_NANOS_MAX = 1_000_000_000;
@@ -29,8 +28,7 @@ final class SenderRests {
         ALMOST_FULL;
 
         static Backlog of(OutboxLayout.Usage usage) {
-            if (usage.items() > EntityLimits.OUTBOX_ITEMS / 10 * 9
-                    || usage.bytes() > EntityLimits.OUTBOX_BYTES / 10 * 9) {
+            if (usage.isAlmostFull()) {
                 return ALMOST_FULL;
             }
             return usage.items() < MessageDelivery.MESSAGES_MAX ? SMALL : LARGE;
@@ -48,7 +46,7 @@ final class SenderRests {
         writes.incrementAndGet(slot);
     }
 
-    /// The rest after a delivery that has ended now.
+    /// The pause after a delivery that has ended now.
     synchronized long after(int slot, long nowNanos, long deliveryNanos, Backlog backlog) {
         long count = Integer.toUnsignedLong(writes.getAndSet(slot, 0));
         Long sinceNanos =
@@ -56,14 +54,14 @@ final class SenderRests {
         if (count == 0 || backlog == Backlog.ALMOST_FULL) {
             return Math.min(NANOS_MAX, deliveryNanos / FACTOR);
         }
-        long restNanos = Math.min(NANOS_MAX, FACTOR * deliveryNanos);
+        long pauseNanos = Math.min(NANOS_MAX, FACTOR * deliveryNanos);
         boolean isBurst =
                 backlog == Backlog.LARGE
                         && sinceNanos != null
                         && (double) count
-                                        * (deliveryNanos + restNanos)
+                                        * (deliveryNanos + pauseNanos)
                                         / Math.max(1, nowNanos - sinceNanos)
                                 > 1.5 * MessageDelivery.MESSAGES_MAX;
-        return isBurst ? Math.min(BURST_NANOS_MAX, BURST_FACTOR * deliveryNanos) : restNanos;
+        return isBurst ? Math.min(BURST_NANOS_MAX, BURST_FACTOR * deliveryNanos) : pauseNanos;
     }
 }

@@ -1,0 +1,213 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.boundary.UserCode;
+import dev.quorate.entity.AttemptsExhausted;
+import dev.quorate.entity.EntityFormats;
+import dev.quorate.entity.LogTime;
+import dev.quorate.entity.NestedRefusal;
+import dev.quorate.entity.RetryLater;
+import dev.quorate.entity.RetryPolicy;
+import dev.quorate.entity.Task;
+import dev.quorate.entity.Tasks;
+import dev.quorate.entity.wire.EntityRequest;
+import dev.quorate.entity.wire.EntityRequest.Outbox.Action;
+import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
+import dev.quorate.message.Refusal;
+import dev.quorate.message.Write;
+import dev.quorate.types.Bytes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One attempt at a task. It runs the handler, and turns each way in which that ends into a change
+/// of the task's row (rules M7 and M17). Immutable; attempts are compared by identity.
+final class TaskAttempt implements Task {
+    private static final String EXHAUSTED = "its attempts are used up, and onRefused has failed: ";
+
+    final Ticket ticket;
+    final Tasks.Definition definition;
+    private final EntityName sender;
+    private final OutboxEntry entry;
+
+    /// @param entry with the record of this attempt, if it is logged
+    TaskAttempt(Ticket ticket, Tasks.Definition definition, OutboxEntry entry) {
+        this.ticket = ticket;
+        this.definition = definition;
+        this.entry = entry;
+        sender = ticket.name().owner();
+    }
+
+    @Override
+    public String id() {
+        return entry.key();
+    }
+
+    @Override
+    public String type() {
+        return sender.type();
+    }
+
+    @Override
+    public String key() {
+        return sender.name().toUtf8();
+    }
+
+    @Override
+    public int attempt() {
+        return entry.attempts() + 1;
+    }
+
+    TaskProgress progress() {
+        return entry.progress();
+    }
+
+    String what() {
+        return "the task " + definition.name();
+    }
+
+    @Override
+    public String toString() {
+        return "%s of entity %s, %s".formatted(what(), type(), Handlers.keyOf(sender));
+    }
+
+    /// Runs the handler, which may block.
+    ///
+    /// @return gives the change that stores the outcome, and reports a failure. The caller asks it
+    ///   only if the attempt was not interrupted
+    Supplier<OutboxChange> run(Handlers handlers) {
+        if (progress().phase() == TaskProgress.Phase.EXHAUSTED) {
+            String cause = Objects.requireNonNull(entry.failure()).cause();
+            return () ->
+                    exhaustion(
+                            handlers,
+                            Math.min(
+                                    entry.attempts(),
+                                    definition.handler().retryPolicy().attempts()),
+                            cause);
+        }
+        try {
+            Write<?> result = definition.handler().run(this, handlers.decode(sender, entry));
+            return () -> storing(() -> resultOf(handlers, result));
+        } catch (Refusal refusal) {
+            return () -> storing(() -> refusalOf(handlers, refusal));
+        } catch (RetryLater later) {
+            return () ->
+                    failure(
+                            handlers,
+                            what() + " asks for a retry: " + later.getMessage(),
+                            later.delay(),
+                            later.time());
+        } catch (Throwable thrown) {
+            return () -> {
+                handlers.code().get().failed(what(), thrown);
+                return failure(handlers, what() + " threw " + UserCode.describe(thrown));
+            };
+        }
+    }
+
+    /// If an outcome cannot be encoded, a retry would only repeat the task's work.
+    private OutboxChange storing(Supplier<OutboxChange> encoder) {
+        try {
+            return encoder.get();
+        } catch (RuntimeException | VirtualMachineError | LinkageError unstorable) {
+            return OutboxChange.parking(
+                    "%s has run, but its result cannot be stored: %s"
+                            .formatted(what(), unstorable.getMessage()));
+        }
+    }
+
+    private OutboxChange resultOf(Handlers handlers, @Nullable Write<?> result) {
+        return resultOf(handlers, sender, result);
+    }
+
+    /// A result that cannot be applied now is stored, so that the task does not run again.
+    static OutboxChange resultOf(Handlers handlers, EntityName sender, @Nullable Write<?> result) {
+        if (result == null) {
+            return OutboxChange.ending(Action.FINISH, Bytes.EMPTY);
+        }
+        Bytes call =
+                EntityRequest.Call.of(
+                                handlers.type(sender.type()), sender.name().toUtf8(), result, null)
+                        .encode();
+        return OutboxChange.ending(Action.FINISH, call)
+                .orElse(_ -> OutboxChange.ending(Action.STORE, call));
+    }
+
+    private OutboxChange refusalOf(Handlers handlers, Refusal refusal) {
+        return refusalOf(handlers, sender, refusal).orElse(cause -> failure(handlers, cause));
+    }
+
+    static OutboxChange refusalOf(Handlers handlers, EntityName sender, Refusal refusal) {
+        Refusal original = refusal instanceof NestedRefusal nested ? nested.ofCall() : refusal;
+        boolean isNested =
+                (refusal instanceof NestedRefusal || refusal.isReplyToCall())
+                        && handlers.context().get().hasTaskScheduling();
+        Bytes encoded =
+                EntityResult.Refused.of(
+                                sender.type(), handlers.type(sender.type()).formats(), original)
+                        .encode();
+        return OutboxChange.ending(isNested ? Action.REFUSE_NESTED : Action.REFUSE, encoded);
+    }
+
+    /// The change after a failure of this attempt, as the class's policy demands.
+    OutboxChange failure(Handlers handlers, String cause) {
+        return failure(
+                handlers,
+                cause,
+                definition.handler().retryPolicy().delayAfter(attempt()),
+                Instant.EPOCH);
+    }
+
+    private OutboxChange failure(
+            Handlers handlers, String cause, Duration delay, Instant notBefore) {
+        return attempt() >= definition.handler().retryPolicy().attempts()
+                ? exhaustion(handlers, attempt(), Handlers.shortened(cause))
+                : retry(handlers, cause, delay, notBefore, /* isExhausted= */ false);
+    }
+
+    /// If `onRefused` fails, only the refusal is tried again.
+    private OutboxChange exhaustion(Handlers handlers, int attempts, String cause) {
+        Bytes refusal =
+                EntityResult.Refused.of(
+                                type(),
+                                EntityFormats.STANDARD,
+                                new Refusal(new AttemptsExhausted(attempts, validText(cause))))
+                        .encode();
+        return OutboxChange.ofTicket(Action.REFUSE, refusal)
+                .orElse(failure ->
+                        retry(
+                                handlers,
+                                EXHAUSTED + failure,
+                                RetryPolicy.DEFAULT.delayAfter(attempt()),
+                                Instant.EPOCH,
+                                /* isExhausted= */ true));
+    }
+
+    /// A cause that was shortened may end with half of a surrogate pair.
+    private static String validText(String cause) {
+        return Bytes.utf8(cause).toUtf8();
+    }
+
+    private static OutboxChange retry(
+            Handlers handlers,
+            String cause,
+            Duration delay,
+            Instant notBefore,
+            boolean isExhausted) {
+        String brief = validText(Handlers.shortened(cause));
+        return handlers.context().get().hasTaskScheduling()
+                ? OutboxChange.ofTicket(
+                        Action.RESCHEDULE,
+                        new Reschedule(
+                                        brief,
+                                        delay.toNanos() / 1_000,
+                                        LogTime.micros(notBefore),
+                                        isExhausted)
+                                .encode())
+                : OutboxChange.ofTicket(Action.FAIL, Bytes.utf8(brief));
+    }
+}

@@ -1,0 +1,417 @@
+package dev.quorate.entities.machine;
+
+import dev.quorate.entities.machine.TaskStep.Drain;
+import dev.quorate.entities.machine.TaskStep.Due;
+import dev.quorate.entities.machine.TaskStep.Effect;
+import dev.quorate.entities.machine.TaskStep.Fail;
+import dev.quorate.entities.machine.TaskStep.Input;
+import dev.quorate.entities.machine.TaskStep.Interrupt;
+import dev.quorate.entities.machine.TaskStep.LogAttempt;
+import dev.quorate.entities.machine.TaskStep.Logged;
+import dev.quorate.entities.machine.TaskStep.Park;
+import dev.quorate.entities.machine.TaskStep.Poll;
+import dev.quorate.entities.machine.TaskStep.ProbeNodes;
+import dev.quorate.entities.machine.TaskStep.Probed;
+import dev.quorate.entities.machine.TaskStep.Returned;
+import dev.quorate.entities.machine.TaskStep.Run;
+import dev.quorate.entities.machine.TaskStep.Stop;
+import dev.quorate.entities.machine.TaskStep.Store;
+import dev.quorate.entities.machine.TaskStep.Stored;
+import dev.quorate.entities.machine.TaskStep.Surroundings;
+import dev.quorate.entities.machine.TaskStep.Sweep;
+import dev.quorate.entities.machine.WaitingTask.Flow;
+import dev.quorate.entity.Tasks;
+import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
+import dev.quorate.types.GroupId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when the tasks of the groups that this node leads run (ADR 102, ADR 111). It is a step
+/// machine: [TaskRunner] gives it the inputs and the time, and performs its effects. Not
+/// thread-safe.
+///
+/// The steps of an attempt:
+///
+/// 1. A leader takes a ticket for a task that is due. It waits for its turn among those of its
+///    class ([FairTasks]).
+/// 2. If an earlier leader may have begun the task, it waits for a probe of the nodes
+///    ([InheritedTasks]), and its attempt is `LOGGING` until the log has it. Other attempts skip
+///    this step.
+/// 3. The attempt is `RUNNING` on a thread of its own, without locks.
+/// 4. When the handler returns, the attempt is `STORING`: one write ends the task and applies its
+///    result, or records the failure ([TaskAttempt]).
+/// 5. At its timeout it is interrupted instead, and has failed. It is `HUNG` until the handler
+///    returns, whose outcome is ignored.
+/// 6. If a logged attempt has ended with its process, the next one runs in isolation. If that ends
+///    its process too, the task is parked.
+final class TaskScheduler {
+    /// An isolated attempt begins when no other is younger than this, and then no other begins for
+    /// so long. Without a limit, long tasks would stop all others.
+    private static final long ISOLATION_NANOS = 5_000_000_000L;
+
+    /// So many attempts of one task may ignore their interrupts, and keep their threads.
+    private static final int HUNG_OF_TASK_MAX = 2;
+
+    private static final int LISTED_MAX = 8;
+
+    private static final String POISONOUS =
+            "its node has ended during repeated attempts, at last while this task ran in isolation,"
+                    + " so the task may crash the process: correct its handler before you retry it";
+
+    private final Surroundings node;
+    private final InheritedTasks inherited;
+    private final Map<String, FairTasks> classes = new TreeMap<>();
+    private final Map<TaskAttempt, Status> attempts = new LinkedHashMap<>();
+
+    /// Tasks that wait for the next [Sweep], because this node does not lead their group, or their
+    /// row has changed.
+    private final List<WaitingTask> suspended = new ArrayList<>();
+
+    /// How many attempts are `HUNG`, by the rows of their tasks.
+    private final Map<EntityName, Integer> hung = new HashMap<>();
+
+    /// The writes of outcomes that are not applied yet.
+    private int unstored;
+
+    private @Nullable TaskAttempt isolated;
+    private boolean isDraining;
+
+    // of the present step
+    private long nowNanos;
+    private List<Effect> effects = new ArrayList<>();
+
+    private enum State {
+        LOGGING,
+        RUNNING,
+        STORING,
+        HUNG
+    }
+
+    private record Status(WaitingTask task, State state, long sinceNanos) {
+        boolean takesConcurrency() {
+            return state == State.LOGGING || state == State.RUNNING;
+        }
+    }
+
+    TaskScheduler(Surroundings node) {
+        this.node = node;
+        inherited = new InheritedTasks(node);
+    }
+
+    /// Takes an input, and returns the effects in their order.
+    List<Effect> step(Input input, long nanos) {
+        nowNanos = nanos;
+        switch (input) {
+            case Due(GroupId group, Ticket ticket) -> {
+                WaitingTask task = WaitingTask.of(group, ticket);
+                classOf(task).add(task);
+            }
+            case Poll _ -> plan();
+            case Sweep _ -> sweep();
+            case Probed(var processes) -> probed(inherited.probed(processes, nanos));
+            case Logged(TaskAttempt attempt, boolean isLogged) -> logged(attempt, isLogged);
+            case Returned(TaskAttempt attempt, var outcome) -> returned(attempt, outcome);
+            case Stored(TaskAttempt attempt, boolean hasFailed) -> stored(attempt, hasFailed);
+            case Drain _ -> isDraining = true;
+            case Stop _ -> stop();
+        }
+        List<Effect> all = effects;
+        effects = new ArrayList<>();
+        return all;
+    }
+
+    private FairTasks classOf(WaitingTask task) {
+        return classes.computeIfAbsent(task.className(), _ -> new FairTasks());
+    }
+
+    private Status statusOf(TaskAttempt attempt) {
+        return Objects.requireNonNull(attempts.get(attempt));
+    }
+
+    /// The handler of a class, if a task of it may begin now; otherwise null.
+    private Tasks.@Nullable Definition startable(String name) {
+        return obstacleOf(name).isEmpty() ? node.definitionOf(name) : null;
+    }
+
+    /// Why no task of a class begins now; empty if one may.
+    private String obstacleOf(String name) {
+        String ofNode = isDraining ? "the node stops" : node.obstacleOf(name);
+        Tasks.Definition definition = node.definitionOf(name);
+        if (!ofNode.isEmpty() || definition == null) {
+            return ofNode.isEmpty() ? "this node has registered no handler for it" : ofNode;
+        }
+        FairTasks tasks = classes.get(name);
+        return tasks == null ? "" : tasks.obstacle(definition.concurrency());
+    }
+
+    /// Begins the tasks for which there is room.
+    private void plan() {
+        if (!planIsolation()) {
+            classes.forEach((name, tasks) -> {
+                for (Tasks.Definition definition = startable(name);
+                        definition != null;
+                        definition = startable(name)) {
+                    WaitingTask next = tasks.poll(definition.concurrency());
+                    if (next == null) {
+                        break;
+                    }
+                    begin(next, definition, TaskProgress.Phase.BEGUN);
+                }
+            });
+        }
+    }
+
+    /// Begins the next suspect once the other attempts have ended, or are old.
+    ///
+    /// @return whether other tasks must wait
+    private boolean planIsolation() {
+        if (isolated != null) {
+            return nowNanos - statusOf(isolated).sinceNanos() < ISOLATION_NANOS;
+        }
+        for (var all = inherited.suspects().iterator(); all.hasNext(); ) {
+            WaitingTask suspect = all.next();
+            Tasks.Definition definition = startable(suspect.className());
+            if (definition == null) {
+                continue;
+            }
+            if (attempts.values().stream()
+                    .anyMatch(one ->
+                            one.takesConcurrency()
+                                    && nowNanos - one.sinceNanos() < ISOLATION_NANOS)) {
+                return true;
+            }
+            all.remove();
+            isolated = begin(suspect, definition, TaskProgress.Phase.ISOLATED);
+            if (isolated != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// @param phase of the attempt, if it is logged
+    /// @return null if no attempt begins
+    private @Nullable TaskAttempt begin(
+            WaitingTask task, Tasks.Definition definition, TaskProgress.Phase phase) {
+        if (task.ticket().isObsolete()) {
+            return null;
+        }
+        if (!node.leads(task.group())) {
+            suspended.add(task.probedAt(WaitingTask.UNPROBED));
+            return null;
+        }
+        OutboxEntry entry = task.entry();
+        if (hung.getOrDefault(task.ticket().name(), 0) >= HUNG_OF_TASK_MAX
+                && entry.progress().phase() != TaskProgress.Phase.EXHAUSTED) {
+            fail(
+                    new TaskAttempt(task.ticket(), definition, entry),
+                    "its earlier attempts ignore their interrupts, and have not returned");
+            return null;
+        }
+        boolean isLogged = inherited.needsLog(task, entry.progress());
+        if (isLogged && inherited.keeps(task, entry.progress())) {
+            return null;
+        }
+        TaskAttempt attempt =
+                new TaskAttempt(
+                        task.ticket(),
+                        definition,
+                        isLogged
+                                ? entry.with(
+                                        entry.progress()
+                                                .begun(phase, node.self().value(), node.process()))
+                                : entry);
+        classOf(task).started(task.flow());
+        attempts.put(attempt, new Status(task, isLogged ? State.LOGGING : State.RUNNING, nowNanos));
+        effects.add(isLogged ? new LogAttempt(attempt) : new Run(attempt));
+        return attempt;
+    }
+
+    private void probed(InheritedTasks.Verdict verdict) {
+        verdict.poisonous().forEach(task -> effects.add(new Park(task.ticket(), POISONOUS)));
+        verdict.free().reversed().forEach(task -> classOf(task).putBack(task));
+        plan();
+    }
+
+    private void logged(TaskAttempt attempt, boolean isLogged) {
+        WaitingTask task = statusOf(attempt).task();
+        if (isLogged && !isDraining) {
+            attempts.put(attempt, new Status(task, State.RUNNING, nowNanos));
+            effects.add(new Run(attempt));
+            return;
+        }
+        classOf(task).ended(task.flow());
+        leave(attempt, State.STORING);
+        if (isLogged) {
+            release(attempt);
+        } else {
+            attempts.remove(attempt);
+            suspended.add(task.probedAt(WaitingTask.UNPROBED));
+            plan();
+        }
+    }
+
+    /// An attempt stops taking concurrency.
+    private void leave(TaskAttempt attempt, State next) {
+        attempts.put(attempt, new Status(statusOf(attempt).task(), next, nowNanos));
+        isolated = attempt.equals(isolated) ? null : isolated;
+    }
+
+    private void returned(TaskAttempt attempt, Supplier<OutboxChange> outcome) {
+        Status status = statusOf(attempt);
+        WaitingTask task = status.task();
+        if (status.state() == State.HUNG) {
+            // after an interrupt, handlers often return or refuse without having done their work
+            attempts.remove(attempt);
+            classOf(task).hungEnded(task.flow());
+            hung.merge(task.ticket().name(), -1, Integer::sum);
+            hung.remove(task.ticket().name(), 0);
+        } else {
+            classOf(task).ended(task.flow());
+            leave(attempt, State.STORING);
+            unstored++;
+            effects.add(new Store(attempt, outcome));
+        }
+        plan();
+    }
+
+    private void fail(TaskAttempt attempt, String cause) {
+        unstored++;
+        effects.add(new Fail(attempt, cause));
+    }
+
+    private void stored(TaskAttempt attempt, boolean hasFailed) {
+        unstored--;
+        Status status = attempts.get(attempt);
+        if (status != null && status.state() == State.STORING) {
+            attempts.remove(attempt);
+            classOf(status.task()).stored(status.task().flow(), hasFailed, nowNanos);
+        }
+    }
+
+    private List<TaskAttempt> attemptsIn(State state) {
+        return attempts.entrySet().stream()
+                .filter(one -> one.getValue().state() == state)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private void interrupt(TaskAttempt attempt) {
+        WaitingTask task = statusOf(attempt).task();
+        classOf(task).timedOut(task.flow(), attempt.definition.timeout(), nowNanos);
+        hung.merge(task.ticket().name(), 1, Integer::sum);
+        leave(attempt, State.HUNG);
+        effects.add(new Interrupt(attempt));
+    }
+
+    private void sweep() {
+        for (TaskAttempt one : attemptsIn(State.RUNNING)) {
+            Duration timeout = one.definition.timeout();
+            if (nowNanos - statusOf(one).sinceNanos() >= timeout.toNanos()) {
+                interrupt(one);
+                fail(
+                        one,
+                        "%s has not returned within %d ms"
+                                .formatted(one.what(), timeout.toMillis()));
+            }
+        }
+        suspended.removeIf(task -> {
+            boolean isLed = node.leads(task.group());
+            if (isLed) {
+                classOf(task).add(task);
+            }
+            return isLed || task.ticket().isObsolete();
+        });
+        inherited.suspects().removeIf(task -> task.ticket().isObsolete());
+        classes.values().forEach(tasks -> tasks.sweep(nowNanos));
+        classes.values().removeIf(FairTasks::isIdle);
+        plan();
+        if (!isDraining && inherited.beginProbe()) {
+            effects.add(new ProbeNodes());
+        }
+    }
+
+    private void stop() {
+        isDraining = true;
+        for (TaskAttempt one : attemptsIn(State.RUNNING)) {
+            interrupt(one);
+            if (one.progress().isRunning()) {
+                release(one);
+            }
+        }
+    }
+
+    /// Ends a logged attempt without an outcome, so that an orderly stop is not taken for a crash.
+    private void release(TaskAttempt attempt) {
+        unstored++;
+        effects.add(
+                new Store(
+                        attempt,
+                        () ->
+                                OutboxChange.logging(
+                                        attempt.progress().ended(TaskProgress.Phase.IDLE))));
+    }
+
+    /// Whether no attempt runs, and all outcomes are stored.
+    boolean hasDrained() {
+        return unstored == 0 && attempts.values().stream().noneMatch(Status::takesConcurrency);
+    }
+
+    /// Whether it needs no further [Sweep] until the next ticket.
+    boolean isIdle() {
+        return classes.isEmpty()
+                && attempts.isEmpty()
+                && suspended.isEmpty()
+                && inherited.all().findAny().isEmpty();
+    }
+
+    /// Some of the attempts that have not returned after their timeout.
+    List<String> hung() {
+        return attemptsIn(State.HUNG).stream()
+                .map(TaskAttempt::toString)
+                .distinct()
+                .limit(LISTED_MAX)
+                .toList();
+    }
+
+    /// Passes the first waiting ticket of each flow and each inherited one, and why it waits. Those
+    /// of a paused class are not late.
+    void forEachWaiting(BiConsumer<Ticket, String> visitor) {
+        Predicate<WaitingTask> isLate =
+                task ->
+                        node.leads(task.group())
+                                && !task.ticket().isObsolete()
+                                && !node.isPaused(task.className());
+        classes.forEach((name, tasks) -> {
+            String ofClass = obstacleOf(name);
+            Tasks.Definition definition = startable(name);
+            Function<Flow, String> why =
+                    definition != null
+                            ? tasks.obstaclesOfFlows(definition.concurrency())
+                            : _ -> ofClass;
+            tasks.firstOfEach()
+                    .filter(isLate)
+                    .forEach(first -> visitor.accept(first.ticket(), why.apply(first.flow())));
+        });
+        inherited
+                .all()
+                .filter(isLate)
+                .forEach(task ->
+                        visitor.accept(
+                                task.ticket(),
+                                "it may have ended a node, so it waits for a missing node or for"
+                                        + " its isolated run"));
+    }
+}

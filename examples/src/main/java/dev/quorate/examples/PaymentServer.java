@@ -6,17 +6,21 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// Stands in for a payment provider on loopback, for the [Shop]. It declines the card `declined`.
-/// Like a real one, it takes the id of a payment as its idempotency key.
+/// Like a real one, it takes the id of a payment as its idempotency key. It also receives the
+/// shop's webhooks.
 public final class PaymentServer implements AutoCloseable {
     static final int PORT = 17_410;
 
@@ -27,6 +31,9 @@ public final class PaymentServer implements AutoCloseable {
     final Map<String, String> cards = new ConcurrentHashMap<>();
 
     final Set<String> refunds = ConcurrentHashMap.newKeySet();
+
+    /// The events of each order, as they have arrived.
+    final Map<String, List<String>> events = new ConcurrentHashMap<>();
 
     /// Whether it fails all requests.
     volatile boolean isDown;
@@ -47,18 +54,20 @@ public final class PaymentServer implements AutoCloseable {
 
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
-            String payment = exchange.getRequestURI().getPath().substring(1);
-            String card =
+            String id = exchange.getRequestURI().getPath().substring(1);
+            String body =
                     new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             if (isDown) {
                 return;
             }
-            if (exchange.getRequestMethod().equals("DELETE")) {
-                refunds.add(payment);
-            } else if (!card.equals("declined")) {
-                cards.putIfAbsent(payment, card);
+            if (exchange.getRequestMethod().equals("POST")) {
+                events.computeIfAbsent(id, _ -> new CopyOnWriteArrayList<>()).add(body);
+            } else if (exchange.getRequestMethod().equals("DELETE")) {
+                refunds.add(id);
+            } else if (!body.equals("declined")) {
+                cards.putIfAbsent(id, body);
             }
-            exchange.sendResponseHeaders(card.equals("declined") ? DECLINED : OK, -1);
+            exchange.sendResponseHeaders(body.equals("declined") ? DECLINED : OK, -1);
         }
     }
 
@@ -67,34 +76,52 @@ public final class PaymentServer implements AutoCloseable {
     }
 
     static Shop.Payments client(String url) {
-        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        HttpClient http = newClient();
         return new Shop.Payments() {
             @Override
             public boolean charge(String payment, String card, long price)
                     throws IOException, InterruptedException {
-                return send("PUT", payment + "?price=" + price, card) == OK;
+                return send(http, "PUT", url + "/" + payment + "?price=" + price, card) == OK;
             }
 
             @Override
             public void refund(String payment) throws IOException, InterruptedException {
-                var _ = send("DELETE", payment, "");
-            }
-
-            private int send(String method, String path, String body)
-                    throws IOException, InterruptedException {
-                HttpRequest request =
-                        HttpRequest.newBuilder(URI.create(url + "/" + path))
-                                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                                .timeout(Duration.ofSeconds(10))
-                                .build();
-                int status =
-                        http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
-                if (status != OK && status != DECLINED) {
-                    throw new IOException("the payment server replies " + status);
-                }
-                return status;
+                var _ = send(http, "DELETE", url + "/" + payment, "");
             }
         };
+    }
+
+    static Shop.Webhooks webhooks(int port) {
+        HttpClient http = newClient();
+        return (order, event) -> {
+            var _ =
+                    send(
+                            http,
+                            "POST",
+                            "http://127.0.0.1:"
+                                    + port
+                                    + "/"
+                                    + URLEncoder.encode(order, StandardCharsets.UTF_8),
+                            event);
+        };
+    }
+
+    private static HttpClient newClient() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    }
+
+    private static int send(HttpClient http, String method, String url, String body)
+            throws IOException, InterruptedException {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(url))
+                        .method(method, HttpRequest.BodyPublishers.ofString(body))
+                        .timeout(Duration.ofSeconds(10))
+                        .build();
+        int status = http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+        if (status != OK && status != DECLINED) {
+            throw new IOException("the payment server replies " + status);
+        }
+        return status;
     }
 
     @Override

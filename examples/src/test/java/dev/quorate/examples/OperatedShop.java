@@ -28,7 +28,9 @@ public final class OperatedShop {
                 Shop.ENTITIES,
                 node -> {
                     int port = Integer.parseInt(Files.readString(Path.of(args[0], "payments")));
-                    node.register(Shop.tasks(PaymentServer.client(port)));
+                    node.register(
+                            Shop.tasks(PaymentServer.client(port))
+                                    .and(Shop.webhooks(PaymentServer.webhooks(port))));
                     return words ->
                             switch (words.getFirst()) {
                                 case "place" ->

@@ -8,8 +8,11 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.admin.NodeAdmin;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityLimits;
+import dev.quorate.entity.RetryPolicy;
 import dev.quorate.entity.Tasks;
 import dev.quorate.message.Read;
+import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
 import dev.quorate.node.EntityRef;
 import dev.quorate.node.Quorate;
@@ -20,10 +23,13 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -239,7 +245,9 @@ class OutboxOperationsIT {
         try (PaymentServer payments = new PaymentServer(0);
                 Quorate node = Quorate.startSingle(survivor, Shop.ENTITIES);
                 NodeAdmin admin = EntityOperationsIT.admin(node)) {
-            node.register(Shop.tasks(PaymentServer.client(payments.port())));
+            node.register(
+                    Shop.tasks(PaymentServer.client(payments.port()))
+                            .and(Shop.webhooks((_, _) -> {})));
             EntityRef order = node.entity(Shop.ORDER, "o1").withDeadline(LIMIT);
             order.ask(new Shop.Place("apple", "visa", LIMIT));
             awaitProblem(node, "Tasks wait for an operator");
@@ -247,6 +255,115 @@ class OutboxOperationsIT {
 
             command(0, node, admin, "outbox", "--resume");
             assertThat(order.ask(new Shop.AwaitEnd()).stage()).isEqualTo(Shop.Stage.PAID);
+        }
+    }
+
+    record Flood(int count) implements Write<Long> {}
+
+    record Post(String text) implements Write<String> {}
+
+    record Mail(String text) {}
+
+    record Unhandled() implements Write<Long> {}
+
+    @Test
+    void operatorsPauseAClassAndChangeManyItemsButNeverRepeatACompletedTask() throws Exception {
+        Entity<Long> type =
+                box.onWrite(
+                                Flood.class,
+                                (own, flood) -> {
+                                    IntStream.range(0, flood.count())
+                                            .forEach(_ -> own.start(new Mail("flood")));
+                                    return 0L;
+                                })
+                        .onWrite(Post.class, (own, post) -> own.start(new Mail(post.text())));
+        Queue<String> mails = new ConcurrentLinkedQueue<>();
+        try (Quorate node = Quorate.startSingle(directory, Entities.of(type));
+                NodeAdmin admin = EntityOperationsIT.admin(node)) {
+            node.register(
+                    Tasks.of()
+                            .on(
+                                    Mail.class,
+                                    (_, mail) -> {
+                                        misbehave(mail.text());
+                                        mails.add(mail.text());
+                                        if (mail.text().equals("refuse") && isBroken) {
+                                            throw new Refusal("no such address");
+                                        }
+                                        return mail.text().equals("unstorable")
+                                                ? new Unhandled()
+                                                : null;
+                                    })
+                            .withRetry(
+                                    Mail.class,
+                                    RetryPolicy.backoff(Duration.ofHours(1), Duration.ofHours(1))));
+            for (String text : List.of("throw", "refuse", "unstorable")) {
+                node.entity(type, text).ask(new Post(text));
+            }
+            await().atMost(LIMIT)
+                    .until(() ->
+                            command(0, node, admin, "outbox", "--failing").lines().count() == 3);
+            isBroken = false;
+            assertThat(command(0, node, admin, "outbox", "--retry-all", "--error", "another cause"))
+                    .contains("now: 0.");
+            assertThat(command(0, node, admin, "outbox", "--retry-all"))
+                    .contains("now: 1.", "Skipped: 2.");
+            assertThat(
+                            command(
+                                    0,
+                                    node,
+                                    admin,
+                                    "outbox",
+                                    "--retry-all",
+                                    "--aside",
+                                    "--error",
+                                    "NO SUCH"))
+                    .contains("now: 1.");
+            await().atMost(LIMIT)
+                    .untilAsserted(() ->
+                            assertThat(mails)
+                                    .containsExactlyInAnyOrder(
+                                            "throw", "refuse", "refuse", "unstorable"));
+            command(1, node, admin, "outbox", "--drop-all");
+            assertThat(
+                            command(
+                                    0,
+                                    node,
+                                    admin,
+                                    "outbox",
+                                    "--drop-all",
+                                    "--error",
+                                    "cannot be stored"))
+                    .contains("items: 1.");
+
+            assertThat(command(1, node, admin, "outbox", "--pause", "Mial"))
+                    .contains("no class of tasks Mial");
+            command(0, node, admin, "outbox", "--pause", "Mail");
+            node.entity(type, "flood").ask(new Flood(EntityLimits.OUTBOX_ITEMS));
+            node.entity(type, "other").ask(new Post("after the pause"));
+            awaitProblem(node, "quorate outbox --resume Mail");
+            awaitProblem(node, "are full or almost full, at least 1, among them that of key flood");
+            assertThat(
+                            command(
+                                    0,
+                                    node,
+                                    admin,
+                                    "outbox",
+                                    "box",
+                                    "flood",
+                                    "--class",
+                                    "Mail",
+                                    "--drop-all"))
+                    .contains("items: 10000.");
+            assertThat(mails).hasSize(4);
+            command(0, node, admin, "outbox", "--resume", "Mail");
+            await().atMost(LIMIT)
+                    .until(() ->
+                            mails.size() == 5
+                                    && !node.health()
+                                            .problems()
+                                            .toString()
+                                            .matches(".*(OUTBOX|TASKS).*"));
         }
     }
 }

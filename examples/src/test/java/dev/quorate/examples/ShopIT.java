@@ -101,6 +101,12 @@ class ShopIT {
         String[] orders = nodes.getFirst().execute("ends").split(",", -1);
         for (String order : orders) {
             String[] parts = order.split("=", -1);
+            // an attempt of a node that has lost its leadership may repeat an earlier one
+            assertThat(String.join(" ", payments.events.get(parts[0]).stream().distinct().toList()))
+                    .as("the webhooks of " + order)
+                    .matches(
+                            "PLACED (REMINDER )?"
+                                    + (parts[1].contains("-") ? "PAID" : "CANCELLED"));
             if (parts[1].contains("-")) {
                 paid.put(parts[1], parts[0]);
             } else {
@@ -115,6 +121,7 @@ class ShopIT {
                         + ", refunds: "
                         + payments.refunds.size());
         assertThat(orders.length).isEqualTo(ORDERS);
+        assertThat(payments.events.values()).anyMatch(events -> events.contains("REMINDER"));
         assertThat(cancelled).containsKeys("declined", "timeout");
         assertThat(Set.copyOf(payments.cards.values()).size())
                 .as("one id for each order")

@@ -13,9 +13,12 @@ import dev.quorate.tables.Tuple;
 import dev.quorate.tables.search.Hit;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
@@ -31,8 +34,13 @@ class ShopTest {
         orders.with(Shop.STOCK).ask("apple", new Shop.Supply(1, 5, ""));
         orders.ask("o1", new Shop.Place("apple", "visa", TIMEOUT));
         orders.deliver();
+        orders.advance(TIMEOUT.dividedBy(2));
+        orders.deliver();
         orders.advance(TIMEOUT);
+        List<String> events = new ArrayList<>();
+        orders.run(Shop.webhooks((_, event) -> events.add(event)));
         orders.finish(orders.started().getFirst(), new Shop.Charged("p1"));
+        assertThat(events).containsExactly("PLACED", "REMINDER", "CANCELLED");
         assertThat(orders.started().getFirst().task()).isEqualTo(new Shop.Refund("p1"));
         assertThat(orders.sent().getFirst().message()).isEqualTo(new Shop.Release());
     }
@@ -41,6 +49,7 @@ class ShopTest {
     private static final class Orders implements EntitySimulation.Model, Shop.Payments {
         private final Set<String> payments = new TreeSet<>();
         private final Set<String> refunds = new TreeSet<>();
+        private final Map<String, Set<String>> events = new TreeMap<>();
         private long supplied;
         private int orders;
 
@@ -51,14 +60,22 @@ class ShopTest {
                 client.ask(Shop.STOCK, "apple", new Shop.Supply(1, 5, ""));
             } else {
                 String card = client.random().nextInt(4) == 0 ? "declined" : "visa";
-                Duration timeout = Duration.ofMillis(client.random().nextInt(2_000));
+                Duration timeout =
+                        Duration.ofMillis(
+                                client.random().nextInt(3) == 0
+                                        ? 120_000
+                                        : client.random().nextInt(2_000));
                 client.ask(Shop.ORDER, "o" + orders++, new Shop.Place("apple", card, timeout));
             }
         }
 
         @Override
         public Tasks tasks() {
-            return Shop.tasks(this);
+            return Shop.tasks(this)
+                    .and(
+                            Shop.webhooks((order, event) ->
+                                    events.computeIfAbsent(order, _ -> new LinkedHashSet<>())
+                                            .add(event)));
         }
 
         @Override
@@ -82,6 +99,10 @@ class ShopTest {
                             .map(Shop.Order::note)
                             .toList();
             payments.removeAll(refunds);
+            assertThat(events.values())
+                    .hasSize(orders)
+                    .allMatch(one ->
+                            String.join(" ", one).matches("PLACED (REMINDER )?(PAID|CANCELLED)"));
             assertThat(paid).isNotEmpty().containsExactlyInAnyOrderElementsOf(payments);
             assertThat(client.ask(Shop.STOCK, "apple", new Shop.Supply(0, 5, "")).count())
                     .isEqualTo(supplied - paid.size());
@@ -101,7 +122,7 @@ class ShopTest {
                         directory, Shop.ENTITIES.with(ShopQueries.ORDERS, ShopQueries.ITEMS))) {
             Function<String, String> shop =
                     line -> Shop.execute(node, List.of(line.split(" ", -1)));
-            node.register(Shop.tasks(new Orders()));
+            node.register(new Orders().tasks());
             var _ = shop.apply("stock apple 5 3 crisp red apples");
             var _ = shop.apply("stock cherry 0 9 red cherries");
             var _ = shop.apply("stock pear 1 2 green pears");

@@ -63,7 +63,8 @@ public final class SoakShop {
                                 .procedures(procedures(accounts))
                                 .start()) {
             new SoakCacheSize(store).publishIn(Path.of(args[4]));
-            node.register(Shop.tasks(PaymentServer.client(args[2])));
+            node.register(
+                    Shop.tasks(PaymentServer.client(args[2])).and(Shop.webhooks((_, _) -> {})));
             var _ = node.ended().thenRun(stop::countDown);
             Runtime.getRuntime()
                     .addShutdownHook(

@@ -26,9 +26,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// The messages and tasks of `quorate bench entities`: three nodes in this JVM.
 final class OutboxBench {
@@ -36,6 +38,8 @@ final class OutboxBench {
     private static final int SAMPLES = 1_500;
     private static final int OUTSTANDING = 256;
     private static final int ROUNDS = 21;
+    private static final int RATE_ROUNDS = 9;
+    private static final int RATE_KEYS = 300;
 
     /// The writes of one round fit into an outbox.
     private static final int WRITES = EntityLimits.OUTBOX_ITEMS * 9 / 10;
@@ -48,6 +52,13 @@ final class OutboxBench {
     record Start() implements Write<String> {}
 
     record Job() {}
+
+    /// Starts a task whose result adds to its entity.
+    record StartCounted() implements Write<String> {}
+
+    record CountedJob() {}
+
+    record SendCounted(String to) implements Write<Boolean> {}
 
     record Await(long count) implements Read<Long> {}
 
@@ -62,6 +73,13 @@ final class OutboxBench {
                                 return counter.set(counter.get() + 1);
                             })
                     .onWrite(Start.class, (counter, _) -> counter.start(new Job()))
+                    .onWrite(StartCounted.class, (counter, _) -> counter.start(new CountedJob()))
+                    .onWrite(
+                            SendCounted.class,
+                            (counter, send) -> {
+                                counter.send("counter", send.to(), new Add(""));
+                                return true;
+                            })
                     .onRead(
                             Await.class,
                             (counter, await) -> {
@@ -91,12 +109,15 @@ final class OutboxBench {
                                     (_, _) -> {
                                         bench.startedTasks.release();
                                         return null;
-                                    });
+                                    })
+                            .on(CountedJob.class, (_, _) -> new Add(""));
             IntStream.rangeClosed(1, 3).forEach(node -> cluster.node(node).register(tasks));
             Quorate node = cluster.node(1);
             bench.hotSender(
                     "a hot sender", node, bench::newKey, bench::newKey, /* isDelivered= */ true);
             bench.latencies(node);
+            bench.rate("completed tasks", node, _ -> new StartCounted());
+            bench.rate("delivered messages", node, key -> new SendCounted("to" + key));
         }
         bench.withTargetDown(directory.resolve("single"));
     }
@@ -147,6 +168,43 @@ final class OutboxBench {
         print(
                 "a message is visible after",
                 "%.1f times that".formatted(median(messages) / median(writes)));
+    }
+
+    /// Each round writes to new keys, and ends when the handlers of all results or messages have
+    /// run.
+    private void rate(String label, Quorate node, Function<String, Write<?>> writeOf) {
+        List<Long> rounds = new ArrayList<>();
+        for (int round = 0; round < RATE_ROUNDS; round++) {
+            List<String> senders = Stream.generate(this::newKey).limit(RATE_KEYS).toList();
+            rounds.add(
+                    timed(() -> {
+                        Semaphore free = new Semaphore(OUTSTANDING);
+                        for (int i = 0; i < WRITES; i++) {
+                            String key = senders.get(i % RATE_KEYS);
+                            free.acquireUninterruptibly();
+                            var _ =
+                                    node.entity(COUNTER, key)
+                                            .withDeadline(LIMIT)
+                                            .askAsync(writeOf.apply(key))
+                                            .whenComplete((_, _) -> free.release());
+                        }
+                        for (String key : senders) {
+                            node.entity(
+                                            COUNTER,
+                                            writeOf.apply(key) instanceof SendCounted(String to)
+                                                    ? to
+                                                    : key)
+                                    .withDeadline(LIMIT)
+                                    .ask(new Await(WRITES / RATE_KEYS));
+                        }
+                    }));
+        }
+        print(
+                label,
+                String.format(
+                        Locale.ROOT,
+                        "%,7.0f per second, with the writes that create them",
+                        WRITES * 1e9 / median(rounds)));
     }
 
     private static void print(String label, String figure) {

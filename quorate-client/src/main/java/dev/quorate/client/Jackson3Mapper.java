@@ -36,6 +36,7 @@ import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.util.ClassUtil;
 
@@ -69,6 +70,9 @@ final class Jackson3Mapper implements ClientMapper {
                 .addModule(Jackson3Rules.months())
                 .addModules(further.stream().map(JacksonModule.class::cast).toList())
                 .addModule(Jackson3Rules.nullElements())
+                .addModule(
+                        new SimpleModule("quorate-singletons")
+                                .setDeserializerModifier(new Jackson3Singletons()))
                 .enable(MapperFeature.DETECT_PARAMETER_NAMES)
                 .disable(MapperFeature.FIX_FIELD_NAME_UPPER_CASE_PREFIX)
                 .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)

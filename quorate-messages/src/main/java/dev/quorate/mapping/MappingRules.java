@@ -1,6 +1,7 @@
 package dev.quorate.mapping;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.InetAddress;
@@ -77,6 +78,53 @@ public final class MappingRules {
                 && fields.stream().anyMatch(one -> name.equalsIgnoreCase("get" + one))
                 && TypeGraph.declared(getter.getDeclaringClass(), "s" + name.substring(1), type)
                         .isEmpty();
+    }
+
+    /// The static field with the instance of a Kotlin `object` or `companion object`, which is read
+    /// as that instance. Null for other classes, and for an object that inherits a mutable field,
+    /// whose stored value needs an instance of its own.
+    public static @Nullable Field singletonField(Class<?> type) {
+        if (!TypeGraph.isKotlin(type)
+                || !Modifier.isFinal(type.getModifiers())
+                || Stream.of(type.getDeclaredConstructors())
+                        .filter(one -> !one.isSynthetic())
+                        .anyMatch(one ->
+                                one.getParameterCount() > 0
+                                        || !Modifier.isPrivate(one.getModifiers()))
+                || TypeGraph.fieldsOf(type).stream()
+                        .anyMatch(one ->
+                                one.getDeclaringClass() == type
+                                        || !Modifier.isFinal(one.getModifiers()))) {
+            return null;
+        }
+        Field own = constantIn(type, "INSTANCE", type);
+        Class<?> outer = type.getDeclaringClass();
+        return own != null || outer == null ? own : constantIn(outer, type.getSimpleName(), type);
+    }
+
+    private static @Nullable Field constantIn(Class<?> owner, String name, Class<?> type) {
+        return Stream.of(owner.getDeclaredFields())
+                .filter(one -> one.getName().equals(name) && one.getType() == type)
+                .filter(one ->
+                        Modifier.isStatic(one.getModifiers())
+                                && Modifier.isFinal(one.getModifiers()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// The value of a [#singletonField] that Jackson has made accessible.
+    public static Object singletonIn(Field field) {
+        try {
+            return field.get(null);
+        } catch (IllegalAccessException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    /// Whether a property of a singleton is read. Without a setter it is a constant, which JSON
+    /// must not overwrite.
+    public static boolean isReadIntoSingleton(Member mutator) {
+        return mutator instanceof Method setter && setter.getParameterCount() == 1;
     }
 
     /// How the keys of a map are written.

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.introspect.AnnotationIntrospectorPair;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.mapping.MappedClass;
 import java.lang.reflect.Field;
@@ -43,6 +44,8 @@ public final class Jackson2Mapping implements MappedClass.Source {
 
     /// The last step of the exact mapping, which depends on the modules.
     public static ObjectMapper finish(ObjectMapper mapper) {
+        mapper.registerModule(
+                new SimpleModule("quorate-singletons").setDeserializerModifier(new Singletons()));
         ObjectMapper plain = mapper.copy();
         var usual = mapper.getSerializationConfig().getAnnotationIntrospector();
         return mapper.setAnnotationIntrospectors(

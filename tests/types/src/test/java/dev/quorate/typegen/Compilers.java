@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// Compiles generated programs with javac and Lombok, or with Kotlin's compiler.
 final class Compilers {
@@ -20,17 +21,23 @@ final class Compilers {
     static URLClassLoader compile(Map<String, Program> programs, Path directory)
             throws IOException, InterruptedException {
         boolean isKotlin = programs.values().stream().anyMatch(one -> one.isKotlin);
+        Map<String, String> sources = new TreeMap<>();
+        programs.forEach((name, program) -> sources.put(name, SourceText.of(program, name)));
+        return compile(sources, isKotlin, directory);
+    }
+
+    /// @param sources one file each, by the names of their packages
+    static URLClassLoader compile(Map<String, String> sources, boolean isKotlin, Path directory)
+            throws IOException, InterruptedException {
         Path classes = Files.createDirectories(directory.resolve("classes"));
         String classPath = System.getProperty("java.class.path");
         List<String> arguments =
                 new ArrayList<>(List.of("-nowarn", "-d", classes.toString(), "-cp", classPath));
-        for (Map.Entry<String, Program> one : programs.entrySet()) {
+        for (Map.Entry<String, String> one : sources.entrySet()) {
             Path file =
                     Files.createDirectories(directory.resolve(one.getKey()))
                             .resolve(isKotlin ? "Value.kt" : "Value.java");
-            arguments.add(
-                    Files.writeString(file, SourceText.of(one.getValue(), one.getKey()))
-                            .toString());
+            arguments.add(Files.writeString(file, one.getValue()).toString());
         }
         Path tools = Path.of(System.getProperty("java.home"), "bin");
         List<String> command =

@@ -7,6 +7,7 @@ import java.net.URL;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 public final class ValueComparison {
     /// Deeper parts do not count in the hash by which the elements of sets are paired.
     private static final int HASH_DEPTH = 4;
+
+    private static final String KOTLIN_ORDERS =
+            "kotlin\\.comparisons\\.(Natural|Reverse)OrderComparator";
 
     private final MappedClass.Source classes;
     private final Map<Class<?>, Layout> layouts = new ConcurrentHashMap<>();
@@ -135,6 +139,20 @@ public final class ValueComparison {
                 || (isTree(value.getClass()) && value.toString().equals("null"));
     }
 
+    /// The class of a container's comparator; null for none, the natural order and its reverse.
+    private static @Nullable Class<?> comparatorOf(Object container) {
+        Comparator<?> order =
+                container instanceof SortedMap<?, ?> map
+                        ? map.comparator()
+                        : container instanceof SortedSet<?> set ? set.comparator() : null;
+        return order == null
+                        || order.equals(Comparator.naturalOrder())
+                        || order.equals(Comparator.reverseOrder())
+                        || order.getClass().getName().matches(KOTLIN_ORDERS)
+                ? null
+                : order.getClass();
+    }
+
     private static boolean isWriteOnly(Part part) {
         JsonProperty declared =
                 part.isWritten() ? null : part.field().getAnnotation(JsonProperty.class);
@@ -189,13 +207,13 @@ public final class ValueComparison {
             }
             if (written instanceof Map<?, ?> map && read instanceof Map<?, ?> other) {
                 Difference found = compareMaps(map, other, isCollection);
-                return found != null ? found : compareExtensions(written, read);
+                return found != null ? found : compareContainers(written, read);
             }
             if (written instanceof Collection<?> all
                     && read instanceof Collection<?> other
                     && (isCollection || !(written instanceof Set) || read instanceof Set)) {
                 Difference found = compareAll(all, other, isCollection);
-                return found != null ? found : compareExtensions(written, read);
+                return found != null ? found : compareContainers(written, read);
             }
             return compareObjects(written, read, isCollection);
         }
@@ -285,6 +303,18 @@ public final class ValueComparison {
                 }
             }
             return null;
+        }
+
+        /// A comparator also decides which keys are equal, so the same order is not enough.
+        private @Nullable Difference compareContainers(Object written, Object read) {
+            Class<?> order = allowsUntyped ? null : comparatorOf(written);
+            return order == null || order == comparatorOf(read)
+                    ? compareExtensions(written, read)
+                    : new Difference(
+                            "",
+                            "would return without its comparator",
+                            "use the natural order, or copy it into a LinkedHashMap, LinkedHashSet"
+                                    + " or List");
         }
 
         /// Jackson writes only the elements of a class such as `Cart extends ArrayList`.

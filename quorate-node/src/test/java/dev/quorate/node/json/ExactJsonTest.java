@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -155,6 +156,22 @@ class ExactJsonTest {
                 .hasMessageContaining("Nested.all[].at");
         assertThatThrownBy(() -> json(new Ranked(new TreeSet<>(List.of("a", "b")).reversed())))
                 .hasMessageContaining("comparator");
+    }
+
+    record Headers(Map<String, Long> all, Set<String> names) {}
+
+    @Test
+    void aComparatorOfTheApplicationIsRefusedInAnyMapOrSet() {
+        Map<String, Long> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        assertThatThrownBy(() -> json(new Headers(all, Set.of())))
+                .hasMessageContaining("Headers.all would return without its comparator");
+        assertThatThrownBy(() -> json(new Headers(Map.of(), names)))
+                .hasMessageContaining("Headers.names would return without its comparator");
+        assertThat(stored(Headers.class).encodeReply(new Headers(all, names)).toUtf8())
+                .contains("names");
+        assertThat(json(new Headers(new TreeMap<>(), new TreeSet<String>().reversed())))
+                .contains("names");
     }
 
     @Test

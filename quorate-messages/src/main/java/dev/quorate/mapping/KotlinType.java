@@ -82,6 +82,20 @@ public record KotlinType(@Nullable Class<?> type, boolean isNullable, List<Kotli
         return wrapped == null ? "" : specialNumberIn(wrapped.type());
     }
 
+    /// Whether its JSON may be null, as that of a value class is if it wraps null.
+    public boolean admitsNull() {
+        return isNullable || (type != null && wrapsNull(type));
+    }
+
+    /// Whether a class is a value class that may wrap null.
+    public static boolean wrapsNull(Class<?> type) {
+        return isValueClass(type)
+                && !type.getName().startsWith("kotlin.")
+                && TypeGraph.fieldsOf(type).stream()
+                        .map(KotlinType::of)
+                        .anyMatch(wrapped -> wrapped != null && wrapped.admitsNull());
+    }
+
     /// The type arguments that may be null, at any depth, such as `2.1` in `Map<K, List<V?>>`.
     public List<String> nullableArguments() {
         List<String> places = new ArrayList<>();

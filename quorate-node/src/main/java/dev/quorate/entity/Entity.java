@@ -173,9 +173,11 @@ public final class Entity<S> {
     }
 
     /// Accepts a change that a node would refuse at its start, because you know that this program
-    /// reads all stored data correctly.
+    /// reads all stored data correctly. The first program with this entry uses it up, so it may
+    /// stay in the code.
     ///
-    /// @param path as in the refusal, such as `value.total`
+    /// @param path as in the refusal, such as `value.total`, or `value.total#2` for a further
+    ///   change
     public Entity<S> allowChange(String path) {
         EntityType.Changes known = type.changes();
         return new Entity<>(

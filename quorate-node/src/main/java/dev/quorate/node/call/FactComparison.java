@@ -2,6 +2,7 @@ package dev.quorate.node.call;
 
 import dev.quorate.node.json.Shape;
 import dev.quorate.node.json.ShapeFacts;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -12,6 +13,8 @@ import java.util.function.Predicate;
 ///
 /// @param stored lacks all facts if 0.3.0 has written it
 record FactComparison(Shape stored, Shape own) {
+    static final String MERGES = "so stored elements of a set or keys of a map could merge";
+
     /// Receives a difference.
     interface Report {
         void differ(String what, String remedy);
@@ -47,6 +50,45 @@ record FactComparison(Shape stored, Shape own) {
                         checkName(name, fact.kind(), report);
                     }
                 });
+    }
+
+    /// Reports changed code that would convert stored values differently, or merge them.
+    void checkCode(Report report) {
+        if (differs(ShapeFacts.CONVERSION)) {
+            report.differ(
+                    "is converted differently now by a constructor, factory, setter or getter",
+                    "keep that code as it was, and convert in a handler");
+        }
+        for (String fact : List.of(ShapeFacts.EQUALITY, ShapeFacts.ORDER)) {
+            if (differs(fact)) {
+                report.differ(
+                        "had %s, and has %s now, %s"
+                                .formatted(
+                                        ShapeFacts.in(stored, fact),
+                                        ShapeFacts.in(own, fact),
+                                        MERGES),
+                        "keep it as it was");
+            }
+        }
+        // an equals that gains a field keeps all stored elements apart
+        if (differs(ShapeFacts.COMPARED)
+                && isCompared(stored)
+                && !ShapeFacts.EXACTLY.equals(ShapeFacts.in(own, ShapeFacts.COMPARED))) {
+            report.differ(
+                    "no longer counts in equals and hashCode as it did, " + MERGES,
+                    "keep it in both, as in the primary constructor of a data class");
+        }
+    }
+
+    /// Whether a field keeps the elements of a set, or the keys of a map, apart.
+    static boolean isCompared(Shape field) {
+        return !Objects.requireNonNullElse(ShapeFacts.in(field, ShapeFacts.COMPARED), "").isEmpty();
+    }
+
+    private boolean differs(String fact) {
+        String before = ShapeFacts.in(stored, fact);
+        String now = ShapeFacts.in(own, fact);
+        return before != null && now != null && !now.equals(before);
     }
 
     private static String formatOf(String text) {
@@ -109,7 +151,12 @@ record FactComparison(Shape stored, Shape own) {
     static Shape pending(Shape field) {
         SortedMap<String, Shape> facts = new TreeMap<>(field.parts());
         facts.keySet()
-                .retainAll(Set.of(ShapeFacts.DEFAULT, ShapeFacts.DEFAULT_CODE, ShapeFacts.OMITTED));
+                .retainAll(
+                        Set.of(
+                                ShapeFacts.DEFAULT,
+                                ShapeFacts.DEFAULT_CODE,
+                                ShapeFacts.CONVERSION,
+                                ShapeFacts.OMITTED));
         return ShapeFacts.of("").with(facts);
     }
 

@@ -32,6 +32,7 @@ final class ShapeComparison {
 
     private final Situation situation;
     private final Shape own;
+    private final Allowances allowances;
     private final int storedVersion;
     private final List<String> differences = new ArrayList<>();
     private final Shape merged;
@@ -46,8 +47,10 @@ final class ShapeComparison {
         this.situation = situation;
         this.own = own;
         storedVersion = stored == null ? 0 : stored.since();
+        allowances = new Allowances(situation.changes().allowed(), stored, own);
         merged =
-                (stored == null ? active(own) : compare("", stored, own))
+                allowances
+                        .recordIn(stored == null ? active(own) : compare("", stored, own))
                         .since(Math.max(storedVersion, situation.activeVersion()));
     }
 
@@ -156,7 +159,7 @@ final class ShapeComparison {
     }
 
     private Shape compare(String path, Shape stored, Shape own) {
-        if (situation.changes().allowed().contains(path)) {
+        if (allowances.admit(path) || allowances.admitGenerated(path, stored, own)) {
             return active(own);
         }
         if (stored.kind().equals(Shape.UNKNOWN) || own.kind().equals(Shape.UNKNOWN)) {
@@ -181,6 +184,9 @@ final class ShapeComparison {
         waits |= stored.parts().containsKey(ShapeFacts.WAITS);
         FactComparison facts = new FactComparison(stored, own);
         facts.check((what, remedy) -> differ(path, what, remedy));
+        if (isStored()) {
+            facts.checkCode((what, remedy) -> differ(path, what, remedy));
+        }
         SortedMap<String, Shape> parts = facts.merged(this::isActive);
         SortedMap<String, Shape> more = new TreeMap<>();
         // a part is stored where 0.3.0 expects it
@@ -246,9 +252,8 @@ final class ShapeComparison {
             }
             Shape pending = both.stored().parts().get(ShapeFacts.PENDING + name);
             if (pending != null) {
-                new FactComparison(pending, part)
-                        .checkDefault((what, remedy) -> differ(join(path, name), what, remedy));
-            } else if (both.areStored() && (!isInMessage || waits)) {
+                comparePending(join(path, name), new FactComparison(pending, part));
+            } else if (both.areStored() && isStored()) {
                 requireDefault(join(path, name), part);
             }
             // the same program has these parts under 0.3.0, whose shapes lack them
@@ -265,6 +270,20 @@ final class ShapeComparison {
             }
         });
         return parts;
+    }
+
+    /// Whether values of the present part outlive a call.
+    private boolean isStored() {
+        return !isInMessage || waits;
+    }
+
+    /// A constructor may derive the value of an absent field, which shows as its conversion.
+    private void comparePending(String path, FactComparison both) {
+        int known = differences.size();
+        both.checkDefault((what, remedy) -> differ(path, what, remedy));
+        if (differences.size() == known && isStored()) {
+            both.checkCode((what, remedy) -> differ(path, what, remedy));
+        }
     }
 
     private void requireDefault(String path, Shape added) {
@@ -316,10 +335,14 @@ final class ShapeComparison {
                         "is dropped while other nodes may still read it",
                         "first deploy a program that marks it @Deprecated and does not rely on it");
             }
+            if (stored.status() != Shape.Status.RETIRED
+                    && FactComparison.isCompared(stored)
+                    && isStored()) {
+                differ(path, "is dropped from equals, " + FactComparison.MERGES, "keep the field");
+            }
             return stored.with(Shape.Status.RETIRED);
         }
-        if (stored.status() == Shape.Status.RETIRED
-                && !situation.changes().allowed().contains(path)) {
+        if (stored.status() == Shape.Status.RETIRED && !allowances.admit(path)) {
             if (own.status() == Shape.Status.USED) {
                 differ(
                         path,
@@ -333,7 +356,7 @@ final class ShapeComparison {
 
     /// @return what stays in the stored shape; null for nothing
     private @Nullable Shape missing(String path, Shape stored) {
-        if (situation.changes().allowed().contains(path)) {
+        if (allowances.admit(path)) {
             return null;
         }
         // an older program fails the tasks that use a later field, and so misreads none
@@ -390,10 +413,9 @@ final class ShapeComparison {
     }
 
     private void differ(String path, String what, String remedy) {
-        if (!situation.changes().allowed().contains(path)) {
+        if (!allowances.admit(path)) {
             differences.add(
-                    "%s %s: %s (or add allowChange(\"%1$s\") if the change is safe)"
-                            .formatted(path, what, remedy));
+                    "%s %s: %s (%s)".formatted(path, what, remedy, allowances.offerFor(path)));
         }
     }
 }

@@ -111,7 +111,8 @@ final class ClassProbe {
         if (sampleOf(owner) == null) {
             BeanDeserializerBase reader = new BeanShapes(mapper).reader(owner);
             SettableBeanProperty read = reader == null ? null : reader.findProperty(property);
-            return read != null && read.isRequired()
+            // Jackson demands only what a constructor takes
+            return read instanceof CreatorProperty && read.isRequired()
                     ? Map.of(ShapeFacts.DEFAULT, ShapeFacts.of(ShapeFacts.REFUSED))
                     : Map.of();
         }

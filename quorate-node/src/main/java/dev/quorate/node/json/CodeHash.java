@@ -32,6 +32,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -60,13 +61,13 @@ final class CodeHash {
                     "call (now|currentTimeMillis|nanoTime|random|randomUUID|next(Int|Long|Double|Boolean)|getenv|getProperty);");
 
     private final Class<?> root;
-    private final Map<Class<?>, Optional<ClassModel>> models = new HashMap<>();
+    private final Map<Class<?>, Optional<ClassModel>> models;
     private final Set<Used> reached = new HashSet<>();
     private final Queue<Used> unread = new ArrayDeque<>();
     private final List<String> bodies = new ArrayList<>();
 
     private final Set<Class<?>> enums = new HashSet<>();
-    private final Map<Class<?>, List<Class<?>>> subclasses = new HashMap<>();
+    private final Map<Class<?>, List<Class<?>>> subclasses;
     private boolean usesParameters;
 
     /// The methods of a class with one name, or the initializer of a static field.
@@ -76,6 +77,21 @@ final class CodeHash {
 
     private CodeHash(Class<?> root) {
         this.root = root;
+        models = new HashMap<>();
+        subclasses = new HashMap<>();
+    }
+
+    private CodeHash(CodeHash other) {
+        root = other.root;
+        models = other.models;
+        subclasses = other.subclasses;
+    }
+
+    /// One instruction with the code that it uses. It shares the parsed classes with this hash.
+    CodeHash ofInstruction(Instruction instruction) {
+        CodeHash code = new CodeHash(this);
+        code.bodies.add(code.textOf(List.of(instruction), String::valueOf));
+        return code.complete();
     }
 
     /// All methods of a class and its superclasses. Jackson's own code does not count.
@@ -206,7 +222,7 @@ final class CodeHash {
                         (int) Hash64.of(Bytes.utf8(bodies.stream().sorted().toList().toString())));
     }
 
-    private List<MethodModel> methodsOf(Class<?> type) {
+    List<MethodModel> methodsOf(Class<?> type) {
         return models.computeIfAbsent(
                         type,
                         _ ->
@@ -223,7 +239,7 @@ final class CodeHash {
         }
     }
 
-    private boolean isFollowed(@Nullable Class<?> type) {
+    boolean isFollowed(@Nullable Class<?> type) {
         return type != null
                 && !isLibrary(type)
                 && Objects.equals(type.getProtectionDomain(), root.getProtectionDomain());
@@ -262,6 +278,17 @@ final class CodeHash {
         }
         if (name.equals("<init>")) {
             reach(new Used(owner, name, descriptor, /* isField= */ false));
+            // only a library calls the methods of a comparator or callback
+            if (owner.isAnonymousClass() || Comparator.class.isAssignableFrom(owner)) {
+                methodsOf(owner)
+                        .forEach(one ->
+                                reach(
+                                        new Used(
+                                                owner,
+                                                one.methodName().stringValue(),
+                                                "",
+                                                /* isField= */ false)));
+            }
             return;
         }
         for (Class<?> own = owner; own != null && isFollowed(own); own = own.getSuperclass()) {

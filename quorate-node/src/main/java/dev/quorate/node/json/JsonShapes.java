@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.introspect.Annotated;
@@ -43,8 +44,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -61,9 +64,10 @@ public final class JsonShapes {
     private final SerializationConfig config;
     private final ClassFormats formats;
     private final ClassProbe probe;
+    private final Map<JavaType, CodeFacts> code;
     private final Map<JavaType, FormatText> described = new HashMap<>();
     private final Map<Class<?>, List<Class<?>>> subclasses = new HashMap<>();
-    private final Map<JavaType, String> hashes = new HashMap<>();
+    private final Map<Map.Entry<JavaType, Set<Comparison>>, String> hashes = new HashMap<>();
 
     /// The enclosing types, the outermost first. For a hash, it keeps all that were visited.
     private final List<JavaType> path = new ArrayList<>();
@@ -74,9 +78,25 @@ public final class JsonShapes {
     /// Whether the present field stores the positions of constants or fields.
     private boolean isPositional;
 
-    private JsonShapes(ObjectMapper mapper, ClassProbe probe, boolean isForHash) {
+    /// How the sets and maps that enclose the present part compare it.
+    private Set<Comparison> comparisons = Set.of();
+
+    /// The same for types that contain a set or map of themselves, which the shape does not repeat.
+    private final Map<JavaType, Set<Comparison>> recursive = new HashMap<>();
+
+    private enum Comparison {
+        EQUALS,
+        COMPARE_TO
+    }
+
+    private JsonShapes(
+            ObjectMapper mapper,
+            ClassProbe probe,
+            Map<JavaType, CodeFacts> code,
+            boolean isForHash) {
         this.mapper = mapper;
         this.probe = probe;
+        this.code = code;
         this.isForHash = isForHash;
         config = mapper.getSerializationConfig();
         formats = new ClassFormats(mapper);
@@ -89,8 +109,22 @@ public final class JsonShapes {
         }
         ObjectMapper mapper =
                 (ObjectMapper) json.reader().getAttributes().getAttribute(CompositeKeys.MAPPER);
-        return new JsonShapes(mapper, new ClassProbe(mapper), /* isForHash= */ false)
-                .visit(json.reader().getValueType());
+        return new JsonShapes(
+                        mapper, new ClassProbe(mapper), new HashMap<>(), /* isForHash= */ false)
+                .visitRoot(json.reader().getValueType(), Set.of());
+    }
+
+    /// Starts again whenever a type turns out to be compared by a set or map within itself.
+    private Shape visitRoot(JavaType type, Set<Comparison> enclosing) {
+        while (true) {
+            Map<JavaType, Set<Comparison>> known = Map.copyOf(recursive);
+            path.clear();
+            visited = 0;
+            Shape shape = visit(type, enclosing);
+            if (known.equals(recursive)) {
+                return shape;
+            }
+        }
     }
 
     /// One encoded value, as facts.
@@ -115,9 +149,72 @@ public final class JsonShapes {
                 : text;
     }
 
+    private Shape visit(JavaType type, Set<Comparison> next) {
+        Set<Comparison> outer = comparisons;
+        comparisons = union(next, recursive.getOrDefault(type, Set.of()));
+        Shape shape = examine(type);
+        comparisons = outer;
+        return shape;
+    }
+
     private Shape visit(JavaType type) {
+        return visit(type, comparisons);
+    }
+
+    private static Set<Comparison> union(Set<Comparison> some, Set<Comparison> others) {
+        return Stream.concat(some.stream(), others.stream()).collect(Collectors.toSet());
+    }
+
+    /// How the elements or keys of a container are compared.
+    private Set<Comparison> comparisonsIn(Class<?> container) {
+        if (SortedSet.class.isAssignableFrom(container)
+                || SortedMap.class.isAssignableFrom(container)) {
+            return union(comparisons, Set.of(Comparison.COMPARE_TO));
+        }
+        return Set.class.isAssignableFrom(container) || Map.class.isAssignableFrom(container)
+                ? union(comparisons, Set.of(Comparison.EQUALS))
+                : comparisons;
+    }
+
+    /// Null unless the application's code can decide how values of a class are read or compared.
+    private @Nullable CodeFacts codeOf(JavaType type) {
+        Class<?> raw = type.getRawClass();
+        return CodeHash.isLibrary(raw)
+                        || type.isAbstract()
+                        || type.isEnumType()
+                        || type.isContainerType()
+                        || MappingRules.singletonField(raw) != null
+                ? null
+                : code.computeIfAbsent(type, _ -> new CodeFacts(mapper, type));
+    }
+
+    /// Adds how a class in a set or in the key of a map is compared.
+    private Shape withComparisons(Shape shape, JavaType type) {
+        CodeFacts own = comparisons.isEmpty() ? null : codeOf(type);
+        Shape all = shape;
+        // a value class cannot have an equals of its own
+        if (own != null
+                && comparisons.contains(Comparison.EQUALS)
+                && !KotlinType.isValueClass(type.getRawClass())) {
+            all = withFurther(all, ShapeFacts.EQUALITY, own.equality());
+        }
+        return own != null && comparisons.contains(Comparison.COMPARE_TO)
+                ? withFurther(all, ShapeFacts.ORDER, own.order())
+                : all;
+    }
+
+    /// A class with `@JsonValue` shares its shape with that value, which may have the fact, too.
+    private static Shape withFurther(Shape shape, String fact, String value) {
+        String inner = ShapeFacts.in(shape, fact);
+        return ShapeFacts.with(shape, fact, inner == null ? value : value + " around " + inner);
+    }
+
+    private Shape examine(JavaType type) {
         int earlier = path.indexOf(type);
         if (earlier >= 0) {
+            if (!comparisons.isEmpty()) {
+                recursive.put(type, comparisons);
+            }
             return ShapeFacts.with(
                     Shape.of("the type that encloses it at distance " + (path.size() - earlier)),
                     ShapeFacts.FORMAT,
@@ -128,16 +225,21 @@ public final class JsonShapes {
                     Shape.of(Shape.UNKNOWN),
                     ShapeFacts.HASH,
                     hashes.computeIfAbsent(
-                            type,
+                            Map.entry(type, comparisons),
                             _ ->
                                     ShapeFacts.hashOf(
-                                            new JsonShapes(mapper, probe, /* isForHash= */ true)
-                                                    .visit(type))));
+                                            new JsonShapes(
+                                                            mapper,
+                                                            probe,
+                                                            code,
+                                                            /* isForHash= */ true)
+                                                    .visitRoot(type, comparisons))));
         }
         path.add(type);
         try {
             return withFormat(
-                            withUnlisted(withWrapped(describe(type), type), type),
+                            withComparisons(
+                                    withUnlisted(withWrapped(describe(type), type), type), type),
                             described.computeIfAbsent(type, formats::of))
                     .since(SinceVersions.ofClass(type.getRawClass()));
         } finally {
@@ -177,6 +279,9 @@ public final class JsonShapes {
                 .getClassInfo()
                 .fields()
                 .forEach(field -> wrapped.put("[wrapped]", visit(field.getType())));
+        if (KotlinType.wrapsNull(type.getRawClass())) {
+            wrapped.put(ShapeFacts.READS + "null in its value class", ShapeFacts.of(""));
+        }
         return withFormat(withMore(shape, wrapped), KotlinType.specialNumberIn(type.getRawClass()));
     }
 
@@ -220,12 +325,16 @@ public final class JsonShapes {
         if (type.isMapLikeType()) {
             return Shape.of(
                     "a map",
-                    Map.of("[key]", key(type.getKeyType()), "[]", visit(type.getContentType())));
+                    Map.of(
+                            "[key]",
+                            key(type.getKeyType(), comparisonsIn(raw)),
+                            "[]",
+                            visit(type.getContentType())));
         }
         if (type.isContainerType() && raw != byte[].class && raw != char[].class) {
             return Shape.of(
                     type.isTypeOrSubTypeOf(Set.class) ? "a set" : "a list",
-                    Map.of("[]", visit(type.getContentType())));
+                    Map.of("[]", visit(type.getContentType(), comparisonsIn(raw))));
         }
         if (raw.isPrimitive() || raw.isArray() || raw.getName().startsWith("java.")) {
             return withMore(
@@ -280,9 +389,14 @@ public final class JsonShapes {
         return parts;
     }
 
-    private Shape key(JavaType type) {
-        Shape shape = withFormat(visit(type), formats.keyReaderOf(type));
-        return CompositeKeys.formOf(type, mapper.getDeserializationConfig()) == KeyForm.TEXT_OR_JSON
+    private Shape key(JavaType type, Set<Comparison> compared) {
+        Shape shape = withFormat(visit(type, compared), formats.keyReaderOf(type));
+        KeyForm form = CompositeKeys.formOf(type, mapper.getDeserializationConfig());
+        CodeFacts own = form == KeyForm.JSON ? null : codeOf(type);
+        if (own != null && !KotlinType.isValueClass(type.getRawClass())) {
+            shape = withMore(shape, own.ofKey());
+        }
+        return form == KeyForm.TEXT_OR_JSON
                 ? ShapeFacts.with(shape, ShapeFacts.READS + "keys from the text of toString", "")
                 : shape;
     }
@@ -450,7 +564,7 @@ public final class JsonShapes {
                         && (format.shape().isNumeric() || format.shape() == JsonFormat.Shape.ARRAY);
         JsonSerialize writer = accessor.getAnnotation(JsonSerialize.class);
         boolean isCustom = writer != null && writer.using() != JsonSerializer.None.class;
-        Shape content = visit(property.getPrimaryType());
+        Shape content = contentOf(owner, property, accessor);
         isPositional = false;
         FormatText annotations = new FormatText();
         annotations.addMember(accessor);
@@ -465,6 +579,7 @@ public final class JsonShapes {
                         isForHash
                                 ? Map.of()
                                 : probe.factsOf(owner.getType(), property.getName(), accessor));
+        content = withCode(content, owner, property.getName(), accessor);
         KotlinType declared = KotlinFacts.typeOf(owner.getBeanClass(), property);
         if (declared != null) {
             // a boxed one is in the format of its class
@@ -493,6 +608,39 @@ public final class JsonShapes {
                         List.of(),
                         content.parts()),
                 accessor.getAnnotation(JsonAlias.class));
+    }
+
+    /// The class of a field that `equals` ignores may have any `equals` itself.
+    private Shape contentOf(
+            BeanDescription owner, BeanPropertyDefinition property, AnnotatedMember accessor) {
+        Set<Comparison> outer = comparisons;
+        if ("".equals(comparisonOf(owner, property.getName()))) {
+            comparisons =
+                    outer.contains(Comparison.COMPARE_TO)
+                            ? Set.of(Comparison.COMPARE_TO)
+                            : Set.of();
+        }
+        JsonDeserialize reader = accessor.getAnnotation(JsonDeserialize.class);
+        Shape content =
+                visit(
+                        property.getPrimaryType(),
+                        reader == null ? comparisons : comparisonsIn(reader.as()));
+        comparisons = outer;
+        return content;
+    }
+
+    /// [ShapeFacts#COMPARED]; null if the field has no such fact.
+    private @Nullable String comparisonOf(BeanDescription owner, String property) {
+        CodeFacts own = comparisons.contains(Comparison.EQUALS) ? codeOf(owner.getType()) : null;
+        return own == null ? null : own.comparisonOf(property);
+    }
+
+    private Shape withCode(
+            Shape content, BeanDescription owner, String property, AnnotatedMember accessor) {
+        CodeFacts own = codeOf(owner.getType());
+        Shape all = own == null ? content : withMore(content, own.of(property, accessor));
+        String compared = comparisonOf(owner, property);
+        return compared == null ? all : ShapeFacts.with(all, ShapeFacts.COMPARED, compared);
     }
 
     /// The subtypes that a field declares for itself.

@@ -31,7 +31,7 @@ final class KotlinFacts {
         if (!property.getRawPrimaryType().isPrimitive()) {
             facts.put(
                     ShapeFacts.NULL,
-                    ShapeFacts.of(type.isNullable() ? ShapeFacts.ACCEPTED : ShapeFacts.REFUSED));
+                    ShapeFacts.of(type.admitsNull() ? ShapeFacts.ACCEPTED : ShapeFacts.REFUSED));
         }
         type.nullableArguments()
                 .forEach(place ->

@@ -35,7 +35,7 @@ public final class ShapeFacts {
     /// value.
     public static final String DEFAULT = PREFIX + "default";
 
-    /// The hash of the code of a Kotlin default. A sample shows only one of its results.
+    /// The hash of the code of a default. A sample shows only one of its results.
     public static final String DEFAULT_CODE = PREFIX + "default code";
 
     /// Begins a [#DEFAULT_CODE] that uses other fields.
@@ -48,6 +48,29 @@ public final class ShapeFacts {
     /// value that equals the default is stored without the field, and so without activating its
     /// version.
     public static final String PENDING = PREFIX + "pending ";
+
+    /// The hash of what the constructor, setter and getter do with a field; empty if they pass it
+    /// on unchanged.
+    public static final String CONVERSION = PREFIX + "conversion";
+
+    /// The `equals` of a class in the elements of a set or the keys of a map.
+    public static final String EQUALITY = PREFIX + "equality";
+
+    /// The [#EQUALITY] of a generated `equals`, and of any other that compares field by field.
+    public static final String BY_FIELDS = "an equals that compares its fields";
+
+    /// How that `equals` treats a field: [#EXACTLY], the hash of other code, or empty for not at
+    /// all.
+    public static final String COMPARED = PREFIX + "compared";
+
+    /// See [#COMPARED].
+    public static final String EXACTLY = "exactly";
+
+    /// The `compareTo` of a class in the elements of a sorted set or the keys of a sorted map.
+    public static final String ORDER = PREFIX + "order";
+
+    /// Followed by an entry of `allowChange` that is used up.
+    public static final String ALLOWED = PREFIX + "allowed ";
 
     /// Stored JSON may lack this field.
     public static final String OMITTED = PREFIX + "omitted";

@@ -12,6 +12,8 @@ import dev.quorate.node.json.Shape;
 import dev.quorate.service.Since;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /// The changes of a program that a node accepts, and the remedies that it names for the others.
@@ -92,6 +94,49 @@ class ShapeComparisonTest {
         assertThat(start(account(new Wider(0, null)))).isEmpty();
         assertThat(start(FIRST)).contains("value.balance was long");
         assertThat(start(FIRST.allowChange("value.balance"))).isEmpty();
+    }
+
+    @Test
+    void anAllowanceIsUsedUpByItsChange() {
+        Entity<?> second = account(new Retyped(null, null)).allowChange("value.balance");
+        Entity<?> third = account(new Wider(0, null)).allowChange("value.balance");
+        assertThat(start(FIRST)).isEmpty();
+        assertThat(start(second.allowChange("initial"))).isEmpty();
+        assertThat(start(second)).isEmpty();
+        assertThat(start(third)).contains("value.balance was String", "\"value.balance#2\"");
+
+        third = third.allowChange("value.balance#2").allowChange("initial#2");
+        assertThat(start(third)).isEmpty();
+        assertThat(start(third)).isEmpty();
+        assertThat(start(FIRST.allowChange("value.balance").allowChange("value.balance#2")))
+                .contains("\"value.balance#3\"");
+    }
+
+    @Test
+    void aProgramWithAnAllowanceReturnsInARollback() {
+        Entity<?> first = account(new Wider(0, null)).allowChange("value.balance");
+        Entity<?> second = FIRST.allowChange("value.balance").allowChange("value.balance#2");
+        Entity<?> marked = account(new Marked(0, null, 0)).allowChange("value.balance#2");
+        for (Entity<?> program : List.of(first, second, first, second, marked, second)) {
+            assertThat(start(program)).isEmpty();
+        }
+    }
+
+    @Test
+    void anAllowanceThatAdmittedNothingIsUsedUpToo() {
+        assertThat(start(FIRST.allowChange("value"))).isEmpty();
+        assertThat(start(account(new Renamed(0, null)).allowChange("value")))
+                .contains("value.balance is missing");
+    }
+
+    @Test
+    void aProgramWithARandomInitialValueRestarts() {
+        for (int i = 0; i < 3; i++) {
+            Account initial = new Account(0, new UUID(i, i).toString());
+            assertThat(start(account(initial).allowChange("initial.owner"))).isEmpty();
+        }
+        assertThat(start(account(new Account(0, "ada")).allowChange("initial.owner")))
+                .contains("\"initial.owner#2\"");
     }
 
     @Test

@@ -270,4 +270,18 @@ class ShapeFactsTest {
         assertThat(register(Unmarked.Charge.class, "task Charge.quantity")).isEmpty();
         assertThat(register(Unmarked.Charge.class, "none")).isEmpty();
     }
+
+    interface Retyped {
+        record Charge(long price, String quantity) implements Write<Long> {}
+    }
+
+    @Test
+    void theAllowanceOfATaskIsUsedUp() {
+        String path = "task Charge.quantity";
+        assertThat(register(Before.Charge.class, "none")).isEmpty();
+        assertThat(register(Unmarked.Charge.class, path)).isEmpty();
+        assertThat(register(Unmarked.Charge.class, path)).isEmpty();
+        assertThat(register(Retyped.Charge.class, path)).contains(path + "#2");
+        assertThat(register(Retyped.Charge.class, path + "#2")).isEmpty();
+    }
 }

@@ -255,6 +255,20 @@ record ProgramChange(
                                 one.body = "init { require(checked != 1L) }";
                             },
                             one -> one.members.getLast().initial = "2"),
+                    new ProgramChange(
+                            "init block that converts",
+                            false,
+                            one -> isKotlin(one) && one.style == Style.KOTLIN_VAR,
+                            one -> set(one, "long", ""),
+                            one ->
+                                    one.body +=
+                                            "\ninit { %s /= 2 }"
+                                                    .formatted(one.members.getFirst().name)),
+                    of(
+                            "marked field of Lombok",
+                            true,
+                            one -> isObject(one) && one.style.name().startsWith("LOMBOK"),
+                            one -> one.members.add(added("long", SINCE, ""))),
                     retype("int", "long", true),
                     retype("double", "long", false),
                     retype("long", "Instant", false),

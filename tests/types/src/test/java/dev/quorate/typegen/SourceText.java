@@ -36,9 +36,7 @@ final class SourceText {
 
     /// One file, with the messages `Put` and `Get`.
     static String of(Program program, String packageName) {
-        StringBuilder text = new StringBuilder("package " + packageName + ";\n");
-        PACKAGES.forEach(one -> text.append("import ").append(one).append(".*;\n"));
-        text.append("import dev.quorate.service.Since;\nimport java.util.*;\n");
+        StringBuilder text = new StringBuilder(header(packageName));
         for (Declaration type : program.types) {
             text.append(type.annotations)
                     .append(' ')
@@ -46,6 +44,13 @@ final class SourceText {
                     .append('\n');
         }
         return text.append(program.isKotlin ? KOTLIN_MESSAGES : JAVA_MESSAGES).toString();
+    }
+
+    /// The package and the imports of a file.
+    static String header(String packageName) {
+        StringBuilder text = new StringBuilder("package " + packageName + ";\n");
+        PACKAGES.forEach(one -> text.append("import ").append(one).append(".*;\n"));
+        return text.append("import dev.quorate.service.Since;\nimport java.util.*;\n").toString();
     }
 
     private static String each(Declaration type, String separator, Function<Member, String> text) {

@@ -1,0 +1,100 @@
+package dev.quorate.typegen;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.Module;
+import com.fasterxml.jackson.module.kotlin.KotlinModule;
+import dev.quorate.entity.Entity;
+import dev.quorate.node.call.ProgramStarts;
+import java.io.InputStream;
+import java.lang.reflect.Array;
+import java.lang.reflect.Constructor;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Changes of constructors, accessors, `equals` and `compareTo`. A case in the resources begins
+/// with `# name: outcome`, where the outcome is `starts` or a part of the refusal. In its source,
+/// `«a¦b»` is `a` in the first release and `b` in the second.
+class ChangedCodeTest {
+    private static final String VARIANTS = "«([^¦]*)¦([^»]*)»";
+
+    @TempDir Path directory;
+
+    @Test
+    void onlyHarmlessChangesOfJavaAndLombokStart() throws Exception {
+        check("java-changes.txt", /* isKotlin= */ false);
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("always")
+    void onlyHarmlessChangesOfKotlinStart() throws Exception {
+        check("kotlin-changes.txt", /* isKotlin= */ true);
+    }
+
+    private void check(String resource, boolean isKotlin) throws Exception {
+        List<String> titles = new ArrayList<>();
+        Map<String, String> sources = new TreeMap<>();
+        try (InputStream in = Objects.requireNonNull(getClass().getResourceAsStream(resource))) {
+            String all = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            for (String text : all.substring(2).split("\n# ", -1)) {
+                String[] parts = text.split("\n", 2);
+                for (int release = 1; release <= 2; release++) {
+                    String name = "c" + titles.size() + "r" + release;
+                    sources.put(
+                            name,
+                            SourceText.header(name) + parts[1].replaceAll(VARIANTS, "$" + release));
+                }
+                titles.add(parts[0]);
+            }
+        }
+        List<String> faults = new ArrayList<>();
+        try (URLClassLoader classes = Compilers.compile(sources, isKotlin, directory)) {
+            for (int i = 0; i < titles.size(); i++) {
+                Entity<?> first = define(classes.loadClass("c" + i + "r1.Value"), isKotlin);
+                Entity<?> second = define(classes.loadClass("c" + i + "r2.Value"), isKotlin);
+                String expected = titles.get(i).split(": ", 2)[1];
+                String found = String.join("; ", ProgramStarts.differences(first, second));
+                if (expected.equals("starts") ? !found.isEmpty() : !found.contains(expected)) {
+                    faults.add(titles.get(i) + ", but found [" + found + "]\n");
+                }
+                assertThat(ProgramStarts.differences(second, second)).as(titles.get(i)).isEmpty();
+                assertThat(ProgramStarts.differencesAfterUpgrade(second))
+                        .as(titles.get(i))
+                        .isEmpty();
+            }
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    /// The initial value comes from the shortest constructor, with null or 0 for each parameter.
+    @SuppressWarnings("unchecked") // the class is compiled by the test
+    private static Entity<?> define(Class<?> type, boolean isKotlin) throws Exception {
+        Constructor<?> constructor =
+                Stream.of(type.getDeclaredConstructors())
+                        .min(Comparator.comparingInt(Constructor::getParameterCount))
+                        .orElseThrow();
+        constructor.setAccessible(true);
+        Object initial =
+                constructor.newInstance(
+                        Stream.of(constructor.getParameterTypes())
+                                .map(one -> Array.get(Array.newInstance(one, 1), 0))
+                                .toArray());
+        return Entity.of(
+                "value",
+                (Class<Object>) type,
+                initial,
+                isKotlin ? new Module[] {new KotlinModule.Builder().build()} : new Module[0]);
+    }
+}

@@ -178,11 +178,14 @@ public final class EntityRows {
 
     /// See [Keyspace#replaced].
     void replaced(List<Bytes> obsolete, @Nullable Bytes next) {
+        long before = writable.changes();
         obsolete.forEach(name -> writable.follow(name, /* exists= */ false));
         if (next != null) {
             writable.follow(next, /* exists= */ true);
         }
-        outbox.ownershipChanged();
+        if (writable.changes() != before) {
+            outbox.ownershipChanged();
+        }
     }
 
     /// The stored entities by type, including those of moving vShards. Any thread.

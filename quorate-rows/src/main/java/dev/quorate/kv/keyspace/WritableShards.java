@@ -17,9 +17,15 @@ final class WritableShards {
     private final BitSet marked = new BitSet();
 
     private long pausedUntilMicros;
+    private long changes;
 
     WritableShards(List<Remembered> kept) {
         kept.forEach(result -> follow(result.name(), /* exists= */ true));
+    }
+
+    /// Counts the changes of the closed vShards.
+    long changes() {
+        return changes;
     }
 
     /// A kept row was stored or removed.
@@ -29,7 +35,10 @@ final class WritableShards {
         }
         ShardRow row = ShardRow.of(name);
         switch (row.state()) {
-            case FROZEN, AWAY, RECEIVING -> closed.set(row.vshard().value(), exists);
+            case FROZEN, AWAY, RECEIVING -> {
+                closed.set(row.vshard().value(), exists);
+                changes++;
+            }
             case UNCHANGED -> marked.set(row.vshard().value(), exists);
             case PAUSED -> pausedUntilMicros = exists ? row.stampMicros() : 0;
             case OWNED -> {}

@@ -88,6 +88,11 @@ class ClusterRemediesIT {
                 jedis.auth("second");
                 assertThatThrownBy(jedis::flushAll).hasMessageStartingWith("NOPERM");
             }
+
+            Files.writeString(file, "third\n");
+            Fleet.Ran stale = fleet.run(1, "user", "reset-default");
+            stale.expect(Main.FAILED);
+            assertThat(stale.errors()).contains("read it only at their start");
         }
     }
 
@@ -238,15 +243,45 @@ class ClusterRemediesIT {
             fleet.launch(2);
             fleet.awaitReady(1);
             fleet.start(3);
-            Remedy remedy = Remedy.of(fleet.home(1), Kind.SECOND_CLUSTER, "Node 3 was recovered");
+            var _ = Remedy.of(fleet.home(1), Kind.SECOND_CLUSTER, "Node 3 was recovered");
 
             assertThat(fleet.endsWithin(1, Duration.ofSeconds(20)) || !fleet.isAlive(2)).isFalse();
             fleet.run(1, "user", "add", "amy", "--role", "viewer").expect(0);
+
+            fleet.stop(1);
+            fleet.stop(2);
+            fleet.launch(1);
+            assertThat(fleet.endsWithin(1, Duration.ofSeconds(25)))
+                    .as("it waits for its peer")
+                    .isFalse();
+            fleet.start(2);
+            fleet.awaitReady(1);
+            Remedy remedy = Remedy.of(fleet.home(1), Kind.SECOND_CLUSTER, "Node 3 was recovered");
             fleet.stop(3);
             Remedy down = Remedy.of(fleet.home(1), Kind.NODE_DOWN, "Node 3");
             assertThat(down.text()).contains("`quorate nodes remove 3`");
             remedy.run("remove");
             Remedy.awaitEnd(fleet.home(1), Kind.SECOND_CLUSTER, "");
+        }
+    }
+
+    @Test
+    void aCopyOfARunningNodeIsNotRecovered() throws Exception {
+        try (Fleet fleet = new Fleet(directory, 1, Map.of())) {
+            fleet.startAll();
+            fleet.killAll();
+            Path copy = directory.resolve("copy");
+            assertThat(
+                            new ProcessBuilder(
+                                            "cp", "-a", fleet.home(3).toString(), copy.toString())
+                                    .start()
+                                    .waitFor())
+                    .isZero();
+            fleet.launch(3);
+            await().atMost(LIMIT)
+                    .untilAsserted(() ->
+                            assertThat(Fleet.run(copy, "recover").errors())
+                                    .contains("node 3 runs, so its directory here is a copy"));
         }
     }
 
@@ -272,12 +307,13 @@ class ClusterRemediesIT {
                     Remedy.of(
                             fleet.home(3),
                             Kind.SECURITY_DIFFERS,
-                            "admin:amy, redis:app, redis:kept");
+                            "admin:amy, redis:app, redis:default, redis:kept");
             assertThat(Remedy.listed(fleet.home(3), Kind.QUORUM_LOST, "")).isEmpty();
             assertThat(remedy.run("list")).containsPattern("redis:app .*unconfirmed");
             remedy.run("remove", "NAME", "admin:amy");
             remedy.run("remove", "NAME", "redis:app");
-            Remedy.of(fleet.home(3), Kind.SECURITY_DIFFERS, "users: redis:kept.").run("confirm");
+            Remedy.of(fleet.home(3), Kind.SECURITY_DIFFERS, "users: redis:default, redis:kept.")
+                    .run("confirm");
 
             Remedy.awaitEnd(fleet.home(3), Kind.SECURITY_DIFFERS, "");
             try (Jedis jedis = connect(fleet, 3)) {

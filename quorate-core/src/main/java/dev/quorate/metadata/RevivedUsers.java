@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,11 @@ public final class RevivedUsers {
     private RevivedUsers() {}
 
     /// The value of [#SETTING] for all present credentials; empty if there are none.
-    public static String of(Map<String, String> settings) {
+    ///
+    /// @param servesRedis whether some node has a Redis listener. An open user `default` then
+    ///   counts, because its first password may be lost
+    public static String of(Map<String, String> stored, boolean servesRedis) {
+        Map<String, String> settings = servesRedis ? withOpenDefault(stored) : stored;
         String all =
                 settings.keySet().stream()
                         .flatMap(name -> fingerprints(name, settings))
@@ -42,11 +47,12 @@ public final class RevivedUsers {
     }
 
     /// The users that still have an unconfirmed credential, as `admin:NAME` and `redis:NAME`.
-    public static List<String> in(Map<String, String> settings) {
-        String stored = settings.getOrDefault(SETTING, "");
+    public static List<String> in(Map<String, String> all) {
+        String stored = all.getOrDefault(SETTING, "");
         if (stored.isEmpty()) {
             return List.of();
         }
+        Map<String, String> settings = withOpenDefault(all);
         Set<String> old = new HashSet<>();
         for (int end = FINGERPRINT_LENGTH; end <= stored.length(); end += FINGERPRINT_LENGTH) {
             old.add(stored.substring(end - FINGERPRINT_LENGTH, end));
@@ -57,6 +63,19 @@ public final class RevivedUsers {
                                 .anyMatch(one -> stored.equals(ALL) || old.contains(one)))
                 .map(name -> Objects.requireNonNull(userOf(name)))
                 .toList();
+    }
+
+    /// Without rules and without a published password, `default` admits all clients.
+    private static Map<String, String> withOpenDefault(Map<String, String> settings) {
+        if (!settings.getOrDefault(Credentials.DEFAULT_USER, "").isEmpty()
+                || !new Credentials(settings).publishedHash().isEmpty()) {
+            return settings;
+        }
+        Map<String, String> all = new TreeMap<>(settings);
+        all.put(
+                Credentials.DEFAULT_USER,
+                Credentials.initialRules(/* predatesClientCommands= */ false));
+        return all;
     }
 
     /// The user that a setting defines; null for another setting.

@@ -66,10 +66,8 @@ public record RecoveryDecision(
         return new RecoveryPlanner(survivors).decideForMetadata();
     }
 
-    /// The records of the nodes that the plan removes.
-    public List<NodeInfo> lostNodes(Survivors survivors) {
-        return RecoveryPlanner.metadataOf(survivors).view().topology().nodes().stream()
-                .filter(node -> plan.lost().contains(node.id()))
-                .toList();
+    /// The records of the lost and the surviving nodes.
+    public List<NodeInfo> allNodes(Survivors survivors) {
+        return RecoveryPlanner.metadataOf(survivors).view().topology().nodes();
     }
 }

@@ -271,7 +271,11 @@ final class RecoveryPlanner {
         entries.addAll(IssuedNumbers.skipping(view));
         entries.addAll(ClientRules.afterLoss(view));
         entries.addAll(TokenRules.afterLoss(view, survivors.nodes()));
-        String revived = RevivedUsers.of(view.settings());
+        String revived =
+                RevivedUsers.of(
+                        view.settings(),
+                        view.topology().nodes().stream()
+                                .anyMatch(node -> !node.clientAddress().isEmpty()));
         // the limit of settings must not prevent a recovery
         if (!revived.isEmpty()
                 && view.settings().size() + SETTINGS_ADDED_MAX <= ClusterSettings.COUNT_MAX) {

@@ -48,7 +48,7 @@ class CredentialsTest {
         settings.put("admin.user.amy", "admin sha256:1");
         settings.put("redis.user.app", "on #a ~* +get");
         settings.put("redis.user.idle", "off #a");
-        settings.put(RevivedUsers.SETTING, RevivedUsers.of(settings));
+        settings.put(RevivedUsers.SETTING, RevivedUsers.of(settings, /* servesRedis= */ false));
 
         settings.put("admin.user.new", "admin sha256:2");
         settings.put("redis.user.app", "on #a #b ~* +set");
@@ -64,10 +64,23 @@ class CredentialsTest {
         Map<String, String> settings = new TreeMap<>();
         IntStream.range(0, 900).forEach(user -> settings.put("redis.user." + user, "on #a"));
 
-        settings.put(RevivedUsers.SETTING, RevivedUsers.of(settings));
+        settings.put(RevivedUsers.SETTING, RevivedUsers.of(settings, /* servesRedis= */ false));
 
         assertThat(settings.get(RevivedUsers.SETTING))
                 .hasSizeLessThan(ClusterSettings.VALUE_LENGTH_MAX);
-        assertThat(RevivedUsers.in(settings)).hasSize(900);
+        assertThat(RevivedUsers.in(settings)).hasSize(901).contains("redis:default");
+    }
+
+    @Test
+    void anOpenDefaultUserIsListedUntilItHasAPassword() {
+        Map<String, String> settings = new TreeMap<>();
+        assertThat(RevivedUsers.of(settings, /* servesRedis= */ false)).isEmpty();
+        settings.put(RevivedUsers.SETTING, RevivedUsers.of(settings, /* servesRedis= */ true));
+        assertThat(RevivedUsers.in(settings)).containsExactly("redis:default");
+
+        settings.put(Credentials.DEFAULT_USER, "on nopass +get");
+        assertThat(RevivedUsers.in(settings)).containsExactly("redis:default");
+        settings.put(Credentials.DEFAULT_USER, "on #a +get");
+        assertThat(RevivedUsers.in(settings)).isEmpty();
     }
 }

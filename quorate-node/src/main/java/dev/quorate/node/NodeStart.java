@@ -24,6 +24,7 @@ import dev.quorate.node.directory.StartDecision;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.node.formation.CopyGuard;
 import dev.quorate.node.formation.IdentityWatch;
+import dev.quorate.node.formation.OutlastedRecovery;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.memory.ServiceMeter;
 import dev.quorate.node.peer.DisabledLinks;
@@ -112,7 +113,12 @@ final class NodeStart {
     }
 
     IdentityWatch identityWatch(MetadataPort port) {
-        return new IdentityWatch(config, decision, copyGuard, port::view);
+        return new IdentityWatch(
+                config,
+                decision,
+                copyGuard,
+                new OutlastedRecovery(directory.secondCluster(), port),
+                port::view);
     }
 
     Network network() {

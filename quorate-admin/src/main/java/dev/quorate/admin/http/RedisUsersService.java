@@ -11,6 +11,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.ObserverRights;
 import dev.quorate.metadata.RevivedUsers;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.directory.PasswordFile;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
@@ -63,6 +64,7 @@ public final class RedisUsersService implements HttpService {
             throw new IllegalArgumentException(
                     "An observer cannot change users: use another node.");
         }
+        requireFileInForce(view);
         byte[] random = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(random);
         String password = HexFormat.of().formatHex(random);
@@ -80,6 +82,19 @@ public final class RedisUsersService implements HttpService {
                 new Credentials(view.settings()).standing(view.topology().nodes())
                         != Credentials.Standing.NOT_CONFIGURED;
         return new UsersService.ResetUser(hasFile ? "" : password);
+    }
+
+    /// A node reads the file only at its start. A reset must not keep a password that the operator
+    /// has replaced there.
+    private void requireFileInForce(MetadataView view) throws IOException {
+        Bytes present = PasswordFile.read(node.config());
+        String published = new Credentials(view.settings()).publishedHash();
+        if (!present.isEmpty() && !Credentials.hashOf(present).equals(published)) {
+            throw new IllegalArgumentException(
+                    "Nothing was changed: redis.password-file of this node has another password"
+                        + " than the cluster, because nodes read it only at their start. Give all"
+                        + " nodes the same file, restart them, and repeat this.");
+        }
     }
 
     private Done confirm() {

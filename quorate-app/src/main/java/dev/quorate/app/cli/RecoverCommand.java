@@ -202,7 +202,17 @@ public final class RecoverCommand implements Callable<Integer> {
 
     /// A recovery beside running nodes would make two clusters of one.
     private static void requireLost(ClusterRecovery recovery) {
-        List<Long> running = recovery.lostButAnswering().stream().map(NodeId::value).toList();
+        List<NodeId> answering = recovery.answering();
+        List<Long> running =
+                answering.stream()
+                        .filter(recovery.plan().lost()::contains)
+                        .map(NodeId::value)
+                        .toList();
+        if (running.isEmpty() && !answering.isEmpty()) {
+            throw new CommandFailure(
+                    "Nothing was changed: node %d runs, so its directory here is a copy that lacks later writes. Stop that node, and recover from its own directory."
+                            .formatted(answering.getFirst().value()));
+        }
         if (!running.isEmpty()) {
             throw new CommandFailure(
                     "Nothing was changed: these nodes are not lost, but answer: %s. If they are a majority, nothing is to be recovered: start this node, or replace it. Otherwise stop them, and add their directories with --dir."

@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -100,7 +102,12 @@ public final class UserCommand {
                         unconfirmed.contains(RevivedUsers.ADMIN + user.name()) ? UNCONFIRMED : "";
                 rows.add(List.of(user.name(), user.role().text(), user.credential() + mark));
             }
-            for (String name : Objects.requireNonNullElse(all.redisUsers(), List.<String>of())) {
+            Set<String> redisUsers =
+                    new TreeSet<>(Objects.requireNonNullElse(all.redisUsers(), List.of()));
+            if (unconfirmed.contains(RevivedUsers.REDIS + "default")) {
+                redisUsers.add("default"); // it exists without stored rules, too
+            }
+            for (String name : redisUsers) {
                 String mark = unconfirmed.contains(RevivedUsers.REDIS + name) ? UNCONFIRMED : "";
                 rows.add(List.of(RevivedUsers.REDIS + name, "-", "see ACL GETUSER" + mark));
             }
@@ -172,7 +179,8 @@ public final class UserCommand {
             options.print(
                     reset,
                     reset.password().isEmpty()
-                            ? "The Redis user default has the password of redis.password-file.\n"
+                            ? "The Redis user default has the password that was in"
+                                    + " redis.password-file at the last start of a node.\n"
                             : reset.password() + "\n");
             return 0;
         }

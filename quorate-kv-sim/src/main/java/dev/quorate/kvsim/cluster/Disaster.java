@@ -259,10 +259,15 @@ public final class Disaster implements Survivors {
                 !decision.plan().finding(GroupId.METADATA).isComplete()
                         && !before.stored(kept).isEmpty();
         List<String> listed = RevivedUsers.in(Objects.requireNonNull(cluster.view()).settings());
-        if (!listed.equals(mayBeRevived ? List.of(kept) : List.of())) {
+        // an open user default is listed if some node has had a Redis listener
+        List<String> others =
+                listed.stream()
+                        .filter(name -> usesCredentials || !name.equals(SurvivingUsers.DEFAULT))
+                        .toList();
+        if (!others.equals(mayBeRevived ? List.of(kept) : List.of())) {
             throw cluster.unsafe("after the recovery the unconfirmed users are " + listed);
         }
-        if (mayBeRevived) {
+        if (!listed.isEmpty()) {
             cluster.propose(
                     survivors.getFirst(),
                     new MetadataEntry.SetClusterSetting(RevivedUsers.SETTING, ""));

@@ -12,6 +12,7 @@ import dev.quorate.node.config.AnnouncedAddress;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.SettingKey;
+import dev.quorate.node.directory.PasswordFile;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.io.IOException;

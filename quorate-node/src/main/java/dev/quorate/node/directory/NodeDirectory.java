@@ -116,6 +116,11 @@ public final class NodeDirectory {
         return root.resolve("left");
     }
 
+    /// The mark of a node that has served in a majority, although a recovery had declared it lost.
+    public Path secondCluster() {
+        return root.resolve("second-cluster");
+    }
+
     /// The decision of a recovery that is being applied.
     public Path recovery() {
         return root.resolve("recovery");

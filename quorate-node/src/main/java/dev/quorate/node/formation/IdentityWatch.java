@@ -23,6 +23,7 @@ public final class IdentityWatch implements AutoCloseable {
     private final FounderCalls calls;
     private final NodeId self;
     private final CopyGuard guard;
+    private final OutlastedRecovery outlasted;
     private volatile MemberNotice own;
     private volatile String whyYields = "";
     private final Supplier<MetadataView> views;
@@ -33,7 +34,9 @@ public final class IdentityWatch implements AutoCloseable {
             QuorateConfig config,
             StartDecision start,
             CopyGuard guard,
+            OutlastedRecovery outlasted,
             Supplier<MetadataView> views) {
+        this.outlasted = outlasted;
         this.guard = guard;
         self = start.self();
         this.views = views;
@@ -77,8 +80,11 @@ public final class IdentityWatch implements AutoCloseable {
     }
 
     /// See [IdentityConflicts#recoveredApart].
-    public synchronized void recoveredApart(NodeId member) {
+    ///
+    /// @return whether this node must keep running, even without a majority
+    public synchronized boolean recoveredApart(NodeId member) {
         conflicts.recoveredApart(member, System.nanoTime());
+        return outlasted.ignoresNotice();
     }
 
     /// See [IdentityConflicts#linked].

@@ -237,8 +237,8 @@ public final class LinkAdapter implements Links.Listener {
 
     @Override
     public void turnedAway(NodeId by, String why) {
-        if (watch != null && Identities.isOfRecovery(why)) {
-            watch.recoveredApart(by);
+        if (watch != null && Identities.isOfRecovery(why) && watch.recoveredApart(by)) {
+            return;
         }
         mailbox.post(new NodeInput.TurnedAway(by, why));
     }

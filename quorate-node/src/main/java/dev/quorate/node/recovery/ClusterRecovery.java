@@ -230,16 +230,17 @@ public final class ClusterRecovery {
                 /* begun= */ null);
     }
 
-    /// The nodes that would be removed, but answer at their addresses with their certificates.
-    /// Blocks for some seconds. Empty for an interrupted recovery, which must be completed.
-    public List<NodeId> lostButAnswering() {
-        if (isBegun() || plan().lost().isEmpty()) {
+    /// The nodes that answer at their addresses with their certificates: they are not lost, or
+    /// their directories here are copies. Blocks for some seconds. Empty for an interrupted
+    /// recovery, which must be completed.
+    public List<NodeId> answering() {
+        if (isBegun()) {
             return List.of();
         }
         ClusterId cluster = nodes.getFirst().catalog().cluster();
         // a node may have moved to the address of another one
         Stream<String> registered =
-                decision.lostNodes(new Directories(nodes, machines)).stream()
+                decision.allNodes(new Directories(nodes, machines)).stream()
                         .map(NodeInfo::linksAddress);
         Stream<String> saved =
                 nodes.stream()
@@ -254,7 +255,8 @@ public final class ClusterRecovery {
                                         Thread::startVirtualThread))
                         .toList();
         List<NodeName> answering = probes.stream().flatMap(probe -> probe.join().stream()).toList();
-        return plan().lost().stream()
+        return Stream.concat(
+                        plan().lost().stream(), nodes.stream().map(node -> node.catalog().self()))
                 .filter(node -> answering.contains(new NodeName(cluster, node)))
                 .toList();
     }

@@ -1,4 +1,4 @@
-package dev.quorate.listener.server;
+package dev.quorate.node.directory;
 
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.SettingKey;
@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// The file of the setting `redis.password-file`.
-final class PasswordFile {
+public final class PasswordFile {
     private static final int BYTES_MAX = 4_096;
 
     private PasswordFile() {}
@@ -18,12 +18,13 @@ final class PasswordFile {
     /// The password, in UTF-8 and without the end of its line; empty if the setting is.
     ///
     /// @throws IOException if the file has none; the message never contains its content
-    static Bytes read(QuorateConfig config) throws IOException {
+    public static Bytes read(QuorateConfig config) throws IOException {
         String name = config.text(SettingKey.REDIS_PASSWORD_FILE);
         return name.isEmpty() ? Bytes.EMPTY : read(config.directory().resolve(name));
     }
 
-    static Bytes read(Path file) throws IOException {
+    /// Like [#read(QuorateConfig)], for any file.
+    public static Bytes read(Path file) throws IOException {
         String where = SettingKey.REDIS_PASSWORD_FILE.key() + ": " + file;
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw new IOException(where + " is no readable file");

@@ -1,4 +1,4 @@
-package dev.quorate.listener.server;
+package dev.quorate.node.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

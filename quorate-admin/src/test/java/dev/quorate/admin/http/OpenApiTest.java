@@ -68,6 +68,7 @@ class OpenApiTest {
         new EntitiesService(null).routing(rules);
         new OutboxService(null).routing(rules);
         new LocksService(null).routing(rules);
+        new RedisUsersService(null).routing(rules);
         new DoctorService(null, null, null).routing(rules);
         new EventsService(1, null, null).routing(rules);
         new ClusterBackupsService(null, null).routing(rules);

@@ -115,7 +115,19 @@ public final class BackupProblems {
         boolean mayBeWritten =
                 evidence.reports().stream().anyMatch(report -> report.host().jobs().archives())
                         || hasSilentNodes(evidence);
-        if (plan != null && !mayBeWritten) {
+        if (plan == null
+                && !evidence.metadata()
+                        .settings()
+                        .getOrDefault(ArchiveSettings.ARCHIVE, "")
+                        .isEmpty()) {
+            all.add(
+                    Kind.ARCHIVE_STOPPED.critical(
+                            "cluster",
+                            "No node writes the archive, because the setting "
+                                    + ArchiveSettings.ARCHIVE
+                                    + " is invalid.",
+                            "Begin it again with `quorate backup DIRECTORY --continuous`."));
+        } else if (plan != null && !mayBeWritten) {
             all.add(
                     Kind.ARCHIVE_STOPPED.critical(
                             "cluster",

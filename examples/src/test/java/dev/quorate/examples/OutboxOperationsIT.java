@@ -20,6 +20,7 @@ import dev.quorate.sim.TestCluster;
 import dev.quorate.types.Bytes;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -364,6 +365,57 @@ class OutboxOperationsIT {
                                             .problems()
                                             .toString()
                                             .matches(".*(OUTBOX|TASKS).*"));
+        }
+    }
+
+    /// A node with the usual shutdown hook, whose task calls `System.exit`.
+    static final class Exiting {
+        static final Entity<Long> TYPE =
+                Entity.of("box", 0L)
+                        .onWrite(Post.class, (own, post) -> own.start(new Mail(post.text())));
+
+        private Exiting() {}
+
+        public static void main(String[] args) {
+            Quorate node = Quorate.startSingle(Path.of(args[0]), Entities.of(TYPE));
+            Runtime.getRuntime().addShutdownHook(new Thread(node::close));
+            node.register(
+                    Tasks.of()
+                            .on(
+                                    Mail.class,
+                                    (_, _) -> {
+                                        Runtime.getRuntime().exit(3);
+                                        return null;
+                                    }));
+            node.entity(TYPE, "ada").withDeadline(LIMIT).ask(new Post(""));
+            node.ended().join();
+        }
+    }
+
+    @Test
+    void aTaskThatCallsExitIsParked() throws Exception {
+        Path home = directory.resolve("node");
+        Process process =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                Exiting.class.getName(),
+                                home.toString())
+                        .redirectErrorStream(true)
+                        .redirectOutput(directory.resolve("log").toFile())
+                        .start();
+        try {
+            await().atMost(LIMIT).until(() -> !process.isAlive());
+            assertThat(process.exitValue())
+                    .as(Files.readString(directory.resolve("log")))
+                    .isEqualTo(3);
+        } finally {
+            process.destroyForcibly();
+        }
+        try (Quorate node = Quorate.startSingle(home, Entities.of(Exiting.TYPE))) {
+            awaitProblem(node, "has called System.exit");
         }
     }
 }

@@ -260,6 +260,41 @@ class TaskSchedulingTest {
     }
 
     @Test
+    void aRefusalSurvivesTheFailureOfItsHandler() {
+        Tasks refusing =
+                failing(() -> new Refusal("declined"))
+                        .withRetry(Job.class, RetryPolicy.DEFAULT.withAttempts(1));
+        run(box -> box.start(new Job("job")));
+        isBroken = true;
+        assertThatThrownBy(() -> boxes.run(refusing)).hasMessageContaining("a bug");
+
+        isBroken = false;
+        boxes.advance(HOUR);
+        boxes.run(refusing);
+        assertThat(runs).containsExactly("1");
+        assertThat(logOf("ada")).containsExactly("job own");
+    }
+
+    @Test
+    void aTaskWhoseResultIsRefusedRunsOnce() {
+        run(box -> box.start(new Job("job")));
+        script =
+                _ -> {
+                    throw new Refusal("no");
+                };
+        boxes.run(
+                Tasks.of()
+                        .on(
+                                Job.class,
+                                (_, job) -> {
+                                    runs.add(job.text());
+                                    return new Run();
+                                }));
+        assertThat(runs).hasSize(1);
+        assertThatThrownBy(boxes::deliver).hasMessageContaining("no onRefused");
+    }
+
+    @Test
     void theRefusalOfACallDiffersFromThatOfItsTask() {
         Entity<Long> strict =
                 Entity.of("strict", 0L)

@@ -33,10 +33,11 @@ public final class RetryPolicy {
         return new RetryPolicy(first, Delays.require(longest), Integer.MAX_VALUE);
     }
 
-    /// The same backoff with a limit. If the attempt with this number or a later one fails, the
-    /// task ends, and [Entity#onRefused] gets a refusal whose reason is [AttemptsExhausted].
+    /// The same backoff with a limit. When so many attempts have failed, the task ends, and
+    /// [Entity#onRefused] gets a refusal whose reason is [AttemptsExhausted].
     ///
-    /// @param max includes the first attempt, so 1 means no retry
+    /// @param max includes the first attempt, so 1 means no retry. Attempts that a crash or a stop
+    ///   has ended do not count
     public RetryPolicy withAttempts(int max) {
         if (max < 1) {
             throw new IllegalArgumentException(
@@ -52,10 +53,10 @@ public final class RetryPolicy {
         return attempts;
     }
 
-    /// The backoff after the failure of an [attempt][Task#attempt].
-    public Duration delayAfter(int attempt) {
+    /// The backoff after so many failures.
+    public Duration delayAfter(int failures) {
         Duration delay = first;
-        for (int doubled = 1; doubled < attempt && delay.compareTo(longest) < 0; doubled++) {
+        for (int doubled = 1; doubled < failures && delay.compareTo(longest) < 0; doubled++) {
             delay = delay.multipliedBy(2);
         }
         return delay.compareTo(longest) < 0 ? delay : longest;

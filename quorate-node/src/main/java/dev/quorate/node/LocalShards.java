@@ -6,6 +6,7 @@ import dev.quorate.api.Outcome.Rejected;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.runtime.LoadMeter;
 import dev.quorate.node.runtime.RequestGateway;
@@ -152,7 +153,10 @@ final class LocalShards implements Shards, NodeBoundary.Owner, TransactionRunner
                     case Outcome.Unknown(String sentence) -> request.isWrite() ? sentence : null;
                     case Rejected refusal ->
                             isMoving(refusal)
-                                            || (request.isWrite() && refusal.retry() == Retry.LATER)
+                                            || (request.isWrite()
+                                                    && refusal.retry() == Retry.LATER
+                                                    && !OutboxReport.isOfFullOutbox(
+                                                            refusal.sentence()))
                                     ? refusal.sentence()
                                     : null;
                 };

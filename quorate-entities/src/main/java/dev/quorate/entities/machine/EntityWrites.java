@@ -11,6 +11,7 @@ import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityRequest.Call;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.entity.wire.EventContent;
+import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.entity.wire.TimerFailure;
 import dev.quorate.kv.keyspace.Cell;
 import dev.quorate.kv.keyspace.EntityHead;
@@ -207,8 +208,7 @@ final class EntityWrites {
         if (sends && limitsOutbox && outbox.isFull(name, handle.outgoing)) {
             return rejection(
                     Outcome.Code.OVERLOADED,
-                    "the outbox of entity %s, %s is full: retry later, and see `quorate outbox`"
-                            .formatted(name.type(), Handlers.keyOf(name)));
+                    OutboxReport.whyFull(name.type(), Handlers.keyOf(name)));
         }
         String full = sends || sizeOf(next) > sizeOf(old) ? store.growthRefusal(name) : null;
         return full == null ? null : rejection(Outcome.Code.OVERLOADED, full);

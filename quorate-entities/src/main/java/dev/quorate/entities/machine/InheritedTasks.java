@@ -32,6 +32,9 @@ final class InheritedTasks {
 
     private final Map<GroupId, Takeover> takeovers = new HashMap<>();
 
+    /// For the groups that have lacked a node at the last probes, the time of the first.
+    private final Map<GroupId, Long> degradedSinceNanos = new HashMap<>();
+
     /// @param micros see [Ticket#inheritedMicros]
     /// @param isCleared whether its inherited tasks need no probe any more
     private record Takeover(long micros, long waitsUntilNanos, boolean isCleared) {}
@@ -51,8 +54,8 @@ final class InheritedTasks {
         return node.logsAttempts()
                 && switch (progress.phase()) {
                     case IDLE -> task.ticket().inheritedMicros() != 0;
-                    case BEGUN, ISOLATED, PARKED -> true;
-                    case EXHAUSTED -> false;
+                    case BEGUN, ISOLATED, HUNG, HUNG_IN_ISOLATION, PARKED -> true;
+                    case REFUSED, REFUSED_NESTED -> false;
                 };
     }
 
@@ -94,21 +97,28 @@ final class InheritedTasks {
                     progress.isRunning()
                             && !Objects.equals(
                                     processes.get(new NodeId(progress.node())), progress.process());
-            if (hasCrashed && progress.phase() == TaskProgress.Phase.ISOLATED) {
+            if (hasCrashed && progress.isIsolated()) {
                 verdict.poisonous().add(task);
+            } else if (progress.isRunning()
+                    && !hasCrashed
+                    && progress.node() != node.self().value()
+                    && nowNanos - task.sinceNanos() < MAJORITY_WAIT_NANOS) {
+                unprobed.add(
+                        task); // it still runs under the former leader, and could end both nodes
             } else if (!mayRun(
                     task,
                     spares.computeIfAbsent(task.group(), group -> hasSpare(group, processes)),
                     nowNanos)) {
                 unprobed.add(task);
             } else if (hasCrashed
-                    || progress.phase() == TaskProgress.Phase.ISOLATED
+                    || progress.isIsolated()
                     || progress.phase() == TaskProgress.Phase.PARKED) {
                 suspects.add(task.probedAt(progress.version()));
             } else {
                 verdict.free().add(task.probedAt(progress.version()));
             }
         }
+        degradedSinceNanos.keySet().removeIf(group -> spares.getOrDefault(group, true));
         probing = null;
         return verdict;
     }
@@ -125,8 +135,12 @@ final class InheritedTasks {
 
     private boolean mayRun(WaitingTask task, boolean hasSpare, long nowNanos) {
         long micros = task.ticket().inheritedMicros();
+        if (micros == 0 && (hasSpare || !task.entry().progress().isRunning())) {
+            return true; // it has moved here, was retried, or has become due in this term
+        }
         if (micros == 0) {
-            return true; // it has moved here, or an operator has retried it
+            return nowNanos - degradedSinceNanos.computeIfAbsent(task.group(), _ -> nowNanos)
+                    >= MAJORITY_WAIT_NANOS;
         }
         Takeover known = takeovers.get(task.group());
         long untilNanos =

@@ -38,6 +38,14 @@ record OutboxChange(
         return ofTicket(Action.PARK, Bytes.utf8(Handlers.shortened(cause)));
     }
 
+    /// Logs that an attempt of this process has ended without an outcome. The task may have another
+    /// time by now.
+    static OutboxChange releasing(TaskProgress logged) {
+        return ending(
+                Action.LOG_ATTEMPT,
+                logged.ended(TaskProgress.Phase.IDLE).write(new BytesWriter()).finish());
+    }
+
     static OutboxChange logging(TaskProgress next) {
         return ofTicket(Action.LOG_ATTEMPT, next.write(new BytesWriter()).finish());
     }

@@ -191,7 +191,7 @@ record OutboxRows(EntityStore store, BooleanSupplier marksFull) {
 
     /// Records a failure of a queue or task that exists, and sets its next attempt (rule M6).
     void fail(EntityName item, String cause, long micros) {
-        fail(item, cause, UnaryOperator.identity(), _ -> Phase.IDLE, micros);
+        fail(item, cause, UnaryOperator.identity(), old -> old.failed(TaskProgress.NONE), micros);
     }
 
     /// Records a failure after which the item waits for an operator.
@@ -200,7 +200,7 @@ record OutboxRows(EntityStore store, BooleanSupplier marksFull) {
                 item,
                 cause,
                 failure -> failure.retriedAt(Cell.NEVER),
-                phase -> phase == Phase.ISOLATED ? Phase.PARKED : Phase.IDLE,
+                old -> old.isIsolated() ? old.ended(Phase.PARKED) : old.failed(TaskProgress.NONE),
                 micros);
     }
 
@@ -211,7 +211,7 @@ record OutboxRows(EntityStore store, BooleanSupplier marksFull) {
                 item,
                 deferral.cause(),
                 failure -> failure.retriedBy(latestMicros),
-                _ -> Phase.IDLE,
+                old -> old.failed(TaskProgress.NONE),
                 micros);
     }
 
@@ -221,17 +221,17 @@ record OutboxRows(EntityStore store, BooleanSupplier marksFull) {
                 task,
                 next.cause(),
                 failure -> failure.retriedAt(next.retryMicros(micros)),
-                _ -> next.isExhausted() ? Phase.EXHAUSTED : Phase.IDLE,
+                old -> old.failed(next.progress()),
                 micros);
     }
 
     /// @param timing changes the default backoff
-    /// @param phases gives the phase of a task after the failure, from that before
+    /// @param progressOf gives the record of a task after the failure, from that before
     private void fail(
             EntityName item,
             String cause,
             UnaryOperator<TimerFailure> timing,
-            UnaryOperator<Phase> phases,
+            UnaryOperator<TaskProgress> progressOf,
             long micros) {
         OutboxEntry entry = Objects.requireNonNull(first(item));
         Queue queue = OutboxLayout.isQueue(item) ? Queue.in(store.head(item)) : null;
@@ -243,7 +243,7 @@ record OutboxRows(EntityStore store, BooleanSupplier marksFull) {
                                 micros,
                                 cause));
         long dueMicros = another(store.head(item), failure.retryMicros());
-        TaskProgress progress = entry.progress().ended(phases.apply(entry.progress().phase()));
+        TaskProgress progress = progressOf.apply(entry.progress());
         put(
                 item,
                 queue == null
@@ -259,7 +259,7 @@ record OutboxRows(EntityStore store, BooleanSupplier marksFull) {
     ///
     /// @return whether the task has this record now
     boolean logAttempt(EntityName item, OutboxEntry task, TaskProgress next) {
-        boolean follows = next.version() == task.progress().version() + 1;
+        boolean follows = next.follows(task.progress());
         if (follows) {
             put(
                     item,

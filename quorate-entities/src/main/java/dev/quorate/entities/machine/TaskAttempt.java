@@ -19,15 +19,12 @@ import dev.quorate.message.Write;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One attempt at a task. It runs the handler, and turns each way in which that ends into a change
 /// of the task's row (rules M7 and M17). Immutable; attempts are compared by identity.
 final class TaskAttempt implements Task {
-    private static final String EXHAUSTED = "its attempts are used up, and onRefused has failed: ";
-
     final Ticket ticket;
     final Tasks.Definition definition;
     private final EntityName sender;
@@ -79,15 +76,12 @@ final class TaskAttempt implements Task {
     /// @return gives the change that stores the outcome, and reports a failure. The caller asks it
     ///   only if the attempt was not interrupted
     Supplier<OutboxChange> run(Handlers handlers) {
-        if (progress().phase() == TaskProgress.Phase.EXHAUSTED) {
-            String cause = Objects.requireNonNull(entry.failure()).cause();
-            return () ->
-                    exhaustion(
-                            handlers,
-                            Math.min(
-                                    entry.attempts(),
-                                    definition.handler().retryPolicy().attempts()),
-                            cause);
+        if (progress().isRefused()) {
+            Action action =
+                    progress().phase() == TaskProgress.Phase.REFUSED
+                            ? Action.REFUSE
+                            : Action.REFUSE_NESTED;
+            return () -> orKept(handlers, OutboxChange.ending(action, progress().refusal()));
         }
         try {
             Write<?> result = definition.handler().run(this, handlers.decode(sender, entry));
@@ -100,7 +94,8 @@ final class TaskAttempt implements Task {
                             handlers,
                             what() + " asks for a retry: " + later.getMessage(),
                             later.delay(),
-                            later.time());
+                            later.time(),
+                            TaskProgress.NONE);
         } catch (Throwable thrown) {
             return () -> {
                 handlers.code().get().failed(what(), thrown);
@@ -138,7 +133,7 @@ final class TaskAttempt implements Task {
     }
 
     private OutboxChange refusalOf(Handlers handlers, Refusal refusal) {
-        return refusalOf(handlers, sender, refusal).orElse(cause -> failure(handlers, cause));
+        return orKept(handlers, refusalOf(handlers, sender, refusal));
     }
 
     static OutboxChange refusalOf(Handlers handlers, EntityName sender, Refusal refusal) {
@@ -153,61 +148,75 @@ final class TaskAttempt implements Task {
         return OutboxChange.ending(isNested ? Action.REFUSE_NESTED : Action.REFUSE, encoded);
     }
 
+    /// If `onRefused` fails, the refusal is stored, and only it is tried again.
+    private OutboxChange orKept(Handlers handlers, OutboxChange refusal) {
+        TaskProgress kept =
+                progress()
+                        .refused(
+                                refusal.action() == Action.REFUSE
+                                        ? TaskProgress.Phase.REFUSED
+                                        : TaskProgress.Phase.REFUSED_NESTED,
+                                refusal.content());
+        return refusal.orElse(failure ->
+                retry(
+                        handlers,
+                        "it has ended with a refusal, which is not applied yet: " + failure,
+                        RetryPolicy.DEFAULT.delayAfter(failures()),
+                        Instant.EPOCH,
+                        kept));
+    }
+
+    /// With that of this attempt. Attempts that never ended do not use up a policy, because they
+    /// may not have begun.
+    private int failures() {
+        return attempt() - progress().unended();
+    }
+
     /// The change after a failure of this attempt, as the class's policy demands.
     OutboxChange failure(Handlers handlers, String cause) {
+        return failure(handlers, cause, TaskProgress.NONE);
+    }
+
+    /// @param next the record of an attempt that still runs
+    OutboxChange failure(Handlers handlers, String cause, TaskProgress next) {
         return failure(
                 handlers,
                 cause,
-                definition.handler().retryPolicy().delayAfter(attempt()),
-                Instant.EPOCH);
+                definition.handler().retryPolicy().delayAfter(failures()),
+                Instant.EPOCH,
+                next);
     }
 
     private OutboxChange failure(
-            Handlers handlers, String cause, Duration delay, Instant notBefore) {
-        return attempt() >= definition.handler().retryPolicy().attempts()
-                ? exhaustion(handlers, attempt(), Handlers.shortened(cause))
-                : retry(handlers, cause, delay, notBefore, /* isExhausted= */ false);
+            Handlers handlers, String cause, Duration delay, Instant notBefore, TaskProgress next) {
+        if (failures() < definition.handler().retryPolicy().attempts()) {
+            return retry(handlers, cause, delay, notBefore, next);
+        }
+        Refusal exhausted = new Refusal(new AttemptsExhausted(attempt(), brief(cause)));
+        return orKept(
+                handlers,
+                OutboxChange.ofTicket(
+                        Action.REFUSE,
+                        EntityResult.Refused.of(type(), EntityFormats.STANDARD, exhausted)
+                                .encode()));
     }
 
-    /// If `onRefused` fails, only the refusal is tried again.
-    private OutboxChange exhaustion(Handlers handlers, int attempts, String cause) {
-        Bytes refusal =
-                EntityResult.Refused.of(
-                                type(),
-                                EntityFormats.STANDARD,
-                                new Refusal(new AttemptsExhausted(attempts, validText(cause))))
-                        .encode();
-        return OutboxChange.ofTicket(Action.REFUSE, refusal)
-                .orElse(failure ->
-                        retry(
-                                handlers,
-                                EXHAUSTED + failure,
-                                RetryPolicy.DEFAULT.delayAfter(attempt()),
-                                Instant.EPOCH,
-                                /* isExhausted= */ true));
-    }
-
-    /// A cause that was shortened may end with half of a surrogate pair.
-    private static String validText(String cause) {
-        return Bytes.utf8(cause).toUtf8();
+    /// A shortened text may end with half of a surrogate pair, which UTF-8 replaces.
+    private static String brief(String cause) {
+        return Bytes.utf8(Handlers.shortened(cause)).toUtf8();
     }
 
     private static OutboxChange retry(
-            Handlers handlers,
-            String cause,
-            Duration delay,
-            Instant notBefore,
-            boolean isExhausted) {
-        String brief = validText(Handlers.shortened(cause));
+            Handlers handlers, String cause, Duration delay, Instant notBefore, TaskProgress next) {
         return handlers.context().get().hasTaskScheduling()
                 ? OutboxChange.ofTicket(
                         Action.RESCHEDULE,
                         new Reschedule(
-                                        brief,
+                                        brief(cause),
                                         delay.toNanos() / 1_000,
                                         LogTime.micros(notBefore),
-                                        isExhausted)
+                                        next)
                                 .encode())
-                : OutboxChange.ofTicket(Action.FAIL, Bytes.utf8(brief));
+                : OutboxChange.ofTicket(Action.FAIL, Bytes.utf8(brief(cause)));
     }
 }

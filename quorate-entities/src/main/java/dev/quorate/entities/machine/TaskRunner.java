@@ -3,6 +3,7 @@ package dev.quorate.entities.machine;
 import dev.quorate.entities.machine.TaskStep.Drain;
 import dev.quorate.entities.machine.TaskStep.Due;
 import dev.quorate.entities.machine.TaskStep.Effect;
+import dev.quorate.entities.machine.TaskStep.Exits;
 import dev.quorate.entities.machine.TaskStep.Fail;
 import dev.quorate.entities.machine.TaskStep.Input;
 import dev.quorate.entities.machine.TaskStep.Interrupt;
@@ -27,12 +28,14 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a [TaskScheduler]: steps it under a lock, and performs its effects outside of it (rules M7
@@ -43,7 +46,7 @@ final class TaskRunner {
 
     private final OutboxPort port;
     private final TaskScheduler scheduler;
-    private final Map<TaskAttempt, Worker> workers = new HashMap<>();
+    private final Map<TaskAttempt, Worker> workers = new LinkedHashMap<>();
     private final Map<GroupId, Object> ownerships = new HashMap<>();
     private Pause pause = Pause.UNKNOWN;
 
@@ -72,6 +75,15 @@ final class TaskRunner {
         synchronized void end() {
             thread = null;
             var _ = Thread.interrupted();
+        }
+
+        /// Such a thread waits for the shutdown hooks, which stop the node in order.
+        synchronized boolean exits() {
+            return thread != null
+                    && Stream.of(thread.getStackTrace())
+                            .anyMatch(frame ->
+                                    frame.getClassName().equals(Runtime.class.getName())
+                                            && frame.getMethodName().equals("exit"));
         }
 
         synchronized void interrupt() {
@@ -216,8 +228,8 @@ final class TaskRunner {
             case Interrupt(TaskAttempt attempt) ->
                     workers.getOrDefault(attempt, new Worker())::interrupt;
             case Store(TaskAttempt attempt, var outcome) -> () -> store(attempt, outcome.get());
-            case Fail(TaskAttempt attempt, String cause) ->
-                    () -> store(attempt, attempt.failure(port.handlers, cause));
+            case Fail(TaskAttempt attempt, String cause, TaskProgress next) ->
+                    () -> store(attempt, attempt.failure(port.handlers, cause, next));
             case Park(Ticket ticket, String cause) ->
                     () -> port.apply(ticket, OutboxChange.parking(cause), _ -> {});
         };
@@ -267,9 +279,18 @@ final class TaskRunner {
         scheduler.forEachWaiting(visitor);
     }
 
-    /// Starts no more tasks.
+    /// Starts no more tasks, and parks one that has caused the stop.
     void drain() {
         step(new Drain());
+        Map<TaskAttempt, Worker> running;
+        synchronized (this) {
+            running = new LinkedHashMap<>(workers);
+        }
+        running.forEach((attempt, worker) -> {
+            if (worker.exits()) {
+                step(new Exits(attempt));
+            }
+        });
     }
 
     /// Interrupts the running ones.

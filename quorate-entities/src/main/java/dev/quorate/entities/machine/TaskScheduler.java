@@ -3,6 +3,7 @@ package dev.quorate.entities.machine;
 import dev.quorate.entities.machine.TaskStep.Drain;
 import dev.quorate.entities.machine.TaskStep.Due;
 import dev.quorate.entities.machine.TaskStep.Effect;
+import dev.quorate.entities.machine.TaskStep.Exits;
 import dev.quorate.entities.machine.TaskStep.Fail;
 import dev.quorate.entities.machine.TaskStep.Input;
 import dev.quorate.entities.machine.TaskStep.Interrupt;
@@ -21,16 +22,18 @@ import dev.quorate.entities.machine.TaskStep.Surroundings;
 import dev.quorate.entities.machine.TaskStep.Sweep;
 import dev.quorate.entities.machine.WaitingTask.Flow;
 import dev.quorate.entity.Tasks;
+import dev.quorate.entity.wire.EntityRequest.Outbox.Action;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -52,10 +55,10 @@ import org.jspecify.annotations.Nullable;
 /// 3. The attempt is `RUNNING` on a thread of its own, without locks.
 /// 4. When the handler returns, the attempt is `STORING`: one write ends the task and applies its
 ///    result, or records the failure ([TaskAttempt]).
-/// 5. At its timeout it is interrupted instead, and has failed. It is `HUNG` until the handler
-///    returns, whose outcome is ignored.
+/// 5. At its timeout it is `INTERRUPTED` instead: it has failed, and its outcome is ignored. If it
+///    has not returned by the next sweep, it is logged as `HUNG`.
 /// 6. If a logged attempt has ended with its process, the next one runs in isolation. If that ends
-///    its process too, the task is parked.
+///    its process too, the task is parked. One that calls `System.exit` is parked at once.
 final class TaskScheduler {
     /// An isolated attempt begins when no other is younger than this, and then no other begins for
     /// so long. Without a limit, long tasks would stop all others.
@@ -70,6 +73,9 @@ final class TaskScheduler {
             "its node has ended during repeated attempts, at last while this task ran in isolation,"
                     + " so the task may crash the process: correct its handler before you retry it";
 
+    private static final String EXITS =
+            " has called System.exit: correct its handler before you retry it";
+
     private final Surroundings node;
     private final InheritedTasks inherited;
     private final Map<String, FairTasks> classes = new TreeMap<>();
@@ -79,7 +85,7 @@ final class TaskScheduler {
     /// row has changed.
     private final List<WaitingTask> suspended = new ArrayList<>();
 
-    /// How many attempts are `HUNG`, by the rows of their tasks.
+    /// How many interrupted attempts have not returned, by the rows of their tasks.
     private final Map<EntityName, Integer> hung = new HashMap<>();
 
     /// The writes of outcomes that are not applied yet.
@@ -87,6 +93,12 @@ final class TaskScheduler {
 
     private @Nullable TaskAttempt isolated;
     private boolean isDraining;
+
+    /// Since when other tasks wait for an isolated attempt, if they do.
+    private OptionalLong blockedSinceNanos = OptionalLong.empty();
+
+    /// They then get as much time before they wait for the next one.
+    private OptionalLong openUntilNanos = OptionalLong.empty();
 
     // of the present step
     private long nowNanos;
@@ -96,7 +108,10 @@ final class TaskScheduler {
         LOGGING,
         RUNNING,
         STORING,
-        HUNG
+        INTERRUPTED,
+        HUNG,
+        /// It was interrupted because the node stops.
+        STOPPED
     }
 
     private record Status(WaitingTask task, State state, long sinceNanos) {
@@ -115,7 +130,7 @@ final class TaskScheduler {
         nowNanos = nanos;
         switch (input) {
             case Due(GroupId group, Ticket ticket) -> {
-                WaitingTask task = WaitingTask.of(group, ticket);
+                WaitingTask task = WaitingTask.of(group, ticket, nanos);
                 classOf(task).add(task);
             }
             case Poll _ -> plan();
@@ -124,6 +139,7 @@ final class TaskScheduler {
             case Logged(TaskAttempt attempt, boolean isLogged) -> logged(attempt, isLogged);
             case Returned(TaskAttempt attempt, var outcome) -> returned(attempt, outcome);
             case Stored(TaskAttempt attempt, boolean hasFailed) -> stored(attempt, hasFailed);
+            case Exits(TaskAttempt attempt) -> exits(attempt);
             case Drain _ -> isDraining = true;
             case Stop _ -> stop();
         }
@@ -156,30 +172,48 @@ final class TaskScheduler {
         return tasks == null ? "" : tasks.obstacle(definition.concurrency());
     }
 
-    /// Begins the tasks for which there is room.
+    /// Begins the tasks for which there is room, unless they must wait for an isolated one.
     private void plan() {
-        if (!planIsolation()) {
-            classes.forEach((name, tasks) -> {
-                for (Tasks.Definition definition = startable(name);
-                        definition != null;
-                        definition = startable(name)) {
-                    WaitingTask next = tasks.poll(definition.concurrency());
-                    if (next == null) {
-                        break;
-                    }
-                    begin(next, definition, TaskProgress.Phase.BEGUN);
-                }
-            });
+        if (isolated != null) {
+            if (nowNanos - statusOf(isolated).sinceNanos() >= ISOLATION_NANOS) {
+                unblock();
+                beginOthers();
+            }
+        } else if (openUntilNanos.isPresent() && nowNanos - openUntilNanos.getAsLong() < 0) {
+            beginOthers();
+            var _ = beginSuspect();
+        } else if (beginSuspect()) {
+            blockedSinceNanos = OptionalLong.of(blockedSinceNanos.orElse(nowNanos));
+        } else {
+            blockedSinceNanos = OptionalLong.empty();
+            beginOthers();
         }
     }
 
-    /// Begins the next suspect once the other attempts have ended, or are old.
+    private void unblock() {
+        blockedSinceNanos.ifPresent(
+                sinceNanos -> openUntilNanos = OptionalLong.of(2 * nowNanos - sinceNanos));
+        blockedSinceNanos = OptionalLong.empty();
+    }
+
+    private void beginOthers() {
+        classes.forEach((name, tasks) -> {
+            for (Tasks.Definition definition = startable(name);
+                    definition != null;
+                    definition = startable(name)) {
+                WaitingTask next = tasks.poll(definition.concurrency());
+                if (next == null) {
+                    break;
+                }
+                begin(next, definition, TaskProgress.Phase.BEGUN);
+            }
+        });
+    }
+
+    /// Begins the next suspect if the other attempts have ended, or are old.
     ///
-    /// @return whether other tasks must wait
-    private boolean planIsolation() {
-        if (isolated != null) {
-            return nowNanos - statusOf(isolated).sinceNanos() < ISOLATION_NANOS;
-        }
+    /// @return whether one has begun, or waits only for that
+    private boolean beginSuspect() {
         for (var all = inherited.suspects().iterator(); all.hasNext(); ) {
             WaitingTask suspect = all.next();
             Tasks.Definition definition = startable(suspect.className());
@@ -195,6 +229,7 @@ final class TaskScheduler {
             all.remove();
             isolated = begin(suspect, definition, TaskProgress.Phase.ISOLATED);
             if (isolated != null) {
+                blockedSinceNanos = OptionalLong.of(blockedSinceNanos.orElse(nowNanos));
                 return true;
             }
         }
@@ -214,10 +249,11 @@ final class TaskScheduler {
         }
         OutboxEntry entry = task.entry();
         if (hung.getOrDefault(task.ticket().name(), 0) >= HUNG_OF_TASK_MAX
-                && entry.progress().phase() != TaskProgress.Phase.EXHAUSTED) {
+                && !entry.progress().isRefused()) {
             fail(
                     new TaskAttempt(task.ticket(), definition, entry),
-                    "its earlier attempts ignore their interrupts, and have not returned");
+                    "its earlier attempts ignore their interrupts, and have not returned",
+                    TaskProgress.NONE);
             return null;
         }
         boolean isLogged = inherited.needsLog(task, entry.progress());
@@ -255,7 +291,7 @@ final class TaskScheduler {
         classOf(task).ended(task.flow());
         leave(attempt, State.STORING);
         if (isLogged) {
-            release(attempt);
+            store(attempt, OutboxChange.releasing(attempt.progress()));
         } else {
             attempts.remove(attempt);
             suspended.add(task.probedAt(WaitingTask.UNPROBED));
@@ -266,30 +302,58 @@ final class TaskScheduler {
     /// An attempt stops taking concurrency.
     private void leave(TaskAttempt attempt, State next) {
         attempts.put(attempt, new Status(statusOf(attempt).task(), next, nowNanos));
-        isolated = attempt.equals(isolated) ? null : isolated;
+        if (attempt.equals(isolated)) {
+            isolated = null;
+            unblock();
+        }
     }
 
     private void returned(TaskAttempt attempt, Supplier<OutboxChange> outcome) {
         Status status = statusOf(attempt);
         WaitingTask task = status.task();
-        if (status.state() == State.HUNG) {
+        if (status.state() == State.RUNNING) {
+            classOf(task).ended(task.flow());
+            leave(attempt, State.STORING);
+            unstored++;
+            effects.add(new Store(attempt, outcome));
+        } else {
             // after an interrupt, handlers often return or refuse without having done their work
             attempts.remove(attempt);
             classOf(task).hungEnded(task.flow());
             hung.merge(task.ticket().name(), -1, Integer::sum);
             hung.remove(task.ticket().name(), 0);
-        } else {
-            classOf(task).ended(task.flow());
-            leave(attempt, State.STORING);
-            unstored++;
-            effects.add(new Store(attempt, outcome));
+            if (status.state() == State.INTERRUPTED) {
+                fail(attempt, timeoutOf(attempt), TaskProgress.NONE);
+            } else if (status.state() == State.HUNG) {
+                releaseHung(attempt);
+            }
         }
         plan();
     }
 
-    private void fail(TaskAttempt attempt, String cause) {
+    private static String timeoutOf(TaskAttempt attempt) {
+        return "%s has not returned within %d ms"
+                .formatted(attempt.what(), attempt.definition.timeout().toMillis());
+    }
+
+    private TaskProgress asHung(TaskAttempt attempt) {
+        return attempt.progress().hung(node.self().value(), node.process());
+    }
+
+    private void releaseHung(TaskAttempt attempt) {
+        if (node.logsAttempts()) {
+            store(attempt, OutboxChange.releasing(asHung(attempt)));
+        }
+    }
+
+    private void store(TaskAttempt attempt, OutboxChange change) {
         unstored++;
-        effects.add(new Fail(attempt, cause));
+        effects.add(new Store(attempt, () -> change));
+    }
+
+    private void fail(TaskAttempt attempt, String cause, TaskProgress next) {
+        unstored++;
+        effects.add(new Fail(attempt, cause, next));
     }
 
     private void stored(TaskAttempt attempt, boolean hasFailed) {
@@ -308,23 +372,22 @@ final class TaskScheduler {
                 .toList();
     }
 
-    private void interrupt(TaskAttempt attempt) {
+    private void interrupt(TaskAttempt attempt, State next) {
         WaitingTask task = statusOf(attempt).task();
         classOf(task).timedOut(task.flow(), attempt.definition.timeout(), nowNanos);
         hung.merge(task.ticket().name(), 1, Integer::sum);
-        leave(attempt, State.HUNG);
+        leave(attempt, next);
         effects.add(new Interrupt(attempt));
     }
 
     private void sweep() {
+        for (TaskAttempt one : attemptsIn(State.INTERRUPTED)) {
+            leave(one, State.HUNG);
+            fail(one, timeoutOf(one), asHung(one));
+        }
         for (TaskAttempt one : attemptsIn(State.RUNNING)) {
-            Duration timeout = one.definition.timeout();
-            if (nowNanos - statusOf(one).sinceNanos() >= timeout.toNanos()) {
-                interrupt(one);
-                fail(
-                        one,
-                        "%s has not returned within %d ms"
-                                .formatted(one.what(), timeout.toMillis()));
+            if (nowNanos - statusOf(one).sinceNanos() >= one.definition.timeout().toNanos()) {
+                interrupt(one, State.INTERRUPTED);
             }
         }
         suspended.removeIf(task -> {
@@ -343,25 +406,36 @@ final class TaskScheduler {
         }
     }
 
-    private void stop() {
-        isDraining = true;
-        for (TaskAttempt one : attemptsIn(State.RUNNING)) {
-            interrupt(one);
-            if (one.progress().isRunning()) {
-                release(one);
+    private void exits(TaskAttempt attempt) {
+        switch (attempts.containsKey(attempt) ? statusOf(attempt).state() : State.STORING) {
+            case RUNNING -> interrupt(attempt, State.STOPPED);
+            case INTERRUPTED, HUNG -> leave(attempt, State.STOPPED);
+            case LOGGING, STORING, STOPPED -> {
+                return;
             }
         }
+        store(attempt, OutboxChange.ending(Action.PARK, Bytes.utf8(attempt.what() + EXITS)));
     }
 
-    /// Ends a logged attempt without an outcome, so that an orderly stop is not taken for a crash.
-    private void release(TaskAttempt attempt) {
-        unstored++;
-        effects.add(
-                new Store(
-                        attempt,
-                        () ->
-                                OutboxChange.logging(
-                                        attempt.progress().ended(TaskProgress.Phase.IDLE))));
+    /// Ends the logged attempts without an outcome, so that an orderly stop is not taken for a
+    /// crash.
+    private void stop() {
+        isDraining = true;
+        for (TaskAttempt one : List.copyOf(attempts.keySet())) {
+            State state = statusOf(one).state();
+            if (state == State.HUNG) {
+                leave(one, State.STOPPED);
+                releaseHung(one);
+            } else if (state == State.INTERRUPTED) {
+                leave(one, State.STOPPED);
+                fail(one, timeoutOf(one), TaskProgress.NONE);
+            } else if (state == State.RUNNING) {
+                interrupt(one, State.STOPPED);
+                if (one.progress().isRunning()) {
+                    store(one, OutboxChange.releasing(one.progress()));
+                }
+            }
+        }
     }
 
     /// Whether no attempt runs, and all outcomes are stored.

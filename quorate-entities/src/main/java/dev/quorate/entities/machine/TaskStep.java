@@ -69,6 +69,9 @@ final class TaskStep {
     /// @param hasFailed whether the attempt had neither a result nor a refusal
     record Stored(TaskAttempt attempt, boolean hasFailed) implements Input {}
 
+    /// The handler of an attempt has called `System.exit`.
+    record Exits(TaskAttempt attempt) implements Input {}
+
     /// The node stops: no further attempt begins.
     record Drain() implements Input {}
 
@@ -92,7 +95,9 @@ final class TaskStep {
     record Store(TaskAttempt attempt, Supplier<OutboxChange> outcome) implements Effect {}
 
     /// Like [Store], for an attempt that has failed without an outcome of its handler.
-    record Fail(TaskAttempt attempt, String cause) implements Effect {}
+    ///
+    /// @param next [TaskProgress#NONE], unless the attempt still runs
+    record Fail(TaskAttempt attempt, String cause, TaskProgress next) implements Effect {}
 
     /// Records that a task waits for an operator.
     record Park(Ticket ticket, String cause) implements Effect {}

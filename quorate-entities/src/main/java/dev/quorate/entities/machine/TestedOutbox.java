@@ -216,10 +216,16 @@ public final class TestedOutbox {
     }
 
     private void apply(EntityName row, long dueMicros, OutboxChange change) {
-        if (log.evaluate(change.requestFor(row, dueMicros))
-                        instanceof EntityResult.Failed(EntityException cause)
-                && change.fallback() != null) {
-            apply(row, dueMicros, change.fallback().apply(String.valueOf(cause.getMessage())));
+        EntityResult result = log.evaluate(change.requestFor(row, dueMicros));
+        if (!(result instanceof EntityResult.Value) && change.fallback() != null) {
+            apply(
+                    row,
+                    dueMicros,
+                    change.fallback()
+                            .apply(
+                                    result instanceof EntityResult.Failed(EntityException cause)
+                                            ? String.valueOf(cause.getMessage())
+                                            : "it was refused"));
         }
     }
 

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// The ticket of a task that has not begun on this node.
 ///
 /// @param flow the tasks with which it shares its turn
+/// @param sinceNanos when the ticket arrived
 /// @param probedVersion of its [TaskProgress] at the last probe of the nodes, or [#UNPROBED]
-record WaitingTask(GroupId group, Ticket ticket, Flow flow, int probedVersion) {
+record WaitingTask(GroupId group, Ticket ticket, Flow flow, long sinceNanos, int probedVersion) {
     static final int UNPROBED = -1;
 
     /// The tasks of a class with one fairness key or, without one, of one entity.
@@ -20,12 +21,13 @@ record WaitingTask(GroupId group, Ticket ticket, Flow flow, int probedVersion) {
         }
     }
 
-    static WaitingTask of(GroupId group, Ticket ticket) {
+    static WaitingTask of(GroupId group, Ticket ticket, long nowNanos) {
         long keyHash = entryOf(ticket).order().keyHash();
         return new WaitingTask(
                 group,
                 ticket,
                 new Flow(keyHash == 0 ? ticket.name().owner() : null, keyHash),
+                nowNanos,
                 UNPROBED);
     }
 
@@ -43,6 +45,6 @@ record WaitingTask(GroupId group, Ticket ticket, Flow flow, int probedVersion) {
     }
 
     WaitingTask probedAt(int version) {
-        return new WaitingTask(group, ticket, flow, version);
+        return new WaitingTask(group, ticket, flow, sinceNanos, version);
     }
 }

@@ -31,13 +31,19 @@ import org.jspecify.annotations.Nullable;
 public final class PoisonedTasks {
     private static final String TYPE = "photo";
     private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration DELAY = Duration.ofMinutes(2);
     private static final long SECOND = 1_000_000_000;
+
+    private static final int CONCURRENCY = 12;
 
     /// One that cannot be foreseen, one among other tasks, and one in isolation.
     private static final int CRASHES = 3;
 
     enum Content {
         SOUND,
+        /// It takes a little less than the time for which an isolated task holds up the others.
+        SLOW,
         BROKEN,
         /// It takes longer than the run.
         ENDLESS
@@ -56,10 +62,7 @@ public final class PoisonedTasks {
     private final Entity<Long> photo =
             Entity.of(TYPE, 0L)
                     .onWrite(Upload.class, (own, upload) -> own.start(new Resize(upload.content())))
-                    .onWrite(
-                            Plan.class,
-                            (own, _) ->
-                                    own.start(new Resize(Content.SOUND), Duration.ofSeconds(20)))
+                    .onWrite(Plan.class, (own, _) -> own.start(new Resize(Content.SOUND), DELAY))
                     .onWrite(Resized.class, (own, _) -> own.set(own.get() + 1))
                     .onRead(Count.class, (own, _) -> own.get());
 
@@ -73,6 +76,9 @@ public final class PoisonedTasks {
     private @Nullable StoreProcess lastProcess;
     private int begun;
 
+    /// Whether the broken task ends its process after its timeout.
+    private boolean isLate;
+
     public PoisonedTasks(SimCluster cluster) {
         this.cluster = cluster;
         Entities entities = Entities.of(photo);
@@ -82,22 +88,26 @@ public final class PoisonedTasks {
                         Tasks.of()
                                 .on(
                                         Resize.class,
-                                        4,
-                                        Duration.ofHours(1),
+                                        CONCURRENCY,
+                                        isLate ? TIMEOUT : Duration.ofHours(1),
                                         (task, resize) ->
                                                 run((StoreProcess) scheduler, task, resize));
     }
 
     private Resized run(StoreProcess process, Task task, Resize resize) {
         begun++;
-        if (resize.content() == Content.SOUND) {
-            process.sleep(program.random.nextLong(SECOND));
+        if (resize.content() == Content.SOUND || resize.content() == Content.SLOW) {
+            process.sleep(
+                    resize.content() == Content.SLOW
+                            ? 4 * SECOND
+                            : program.random.nextLong(SECOND));
             return new Resized();
         }
         attempts.add(task.attempt());
         lastProcess = process;
         if (resize.content() == Content.BROKEN) {
-            process.sleep(program.random.nextLong(SECOND / 10));
+            process.sleep(
+                    isLate ? TIMEOUT.toNanos() + SECOND / 2 : program.random.nextLong(SECOND / 10));
             cluster.after(0, () -> end(process.id));
         }
         process.sleep(LIMIT.multipliedBy(10).toNanos());
@@ -119,11 +129,14 @@ public final class PoisonedTasks {
     }
 
     public void play(SimConfig config) {
+        int kind = program.random.nextInt(7);
+        isLate = kind == 3;
         program.startWithoutFaults(config);
-        switch (program.random.nextInt(6)) {
+        switch (kind) {
             case 0 -> restartInOrder();
             case 1 -> pause();
             case 2 -> sleep();
+            case 4 -> manySuspects();
             default -> poison();
         }
     }
@@ -164,7 +177,7 @@ public final class PoisonedTasks {
     }
 
     private void poison() {
-        int sound = 2 + program.random.nextInt(10);
+        int sound = 2 + program.random.nextInt(2 * CONCURRENCY);
         int position = program.random.nextInt(sound);
         for (int i = 0; i < sound; i++) {
             if (i == position) {
@@ -258,16 +271,42 @@ public final class PoisonedTasks {
 
     private void sleep() {
         program.run(client -> client.ask(photo, "a", new Plan()));
-        cluster.simulation().run(Duration.ofSeconds(18));
+        long plannedMicros = cluster.simulation().trueTimeMicros();
         GroupId group = program.leadersOf("a").values().iterator().next();
-        require(
-                program.nodes().stream()
-                        .flatMap(node -> cluster.status(node, group).stream())
-                        .anyMatch(GroupStatus::asleep),
-                "a delayed task keeps its group awake");
+        cluster.await(
+                "the sleep of " + group,
+                DELAY.minusSeconds(10),
+                () ->
+                        program.nodes().stream()
+                                        .flatMap(node -> cluster.status(node, group).stream())
+                                        .anyMatch(GroupStatus::asleep)
+                                ? ""
+                                : "it is awake");
+        cluster.simulation()
+                .run(
+                        DELAY.minusSeconds(2)
+                                .minusNanos(
+                                        1_000
+                                                * (cluster.simulation().trueTimeMicros()
+                                                        - plannedMicros)));
         require(begun == 0, "a delayed task has run early");
         cluster.simulation().run(Duration.ofSeconds(3));
         require(begun == 1, "a delayed task has not run once at its time");
         program.count("sleeping groups");
+    }
+
+    /// New tasks do not wait until all suspects have run.
+    private void manySuspects() {
+        IntStream.range(1, CONCURRENCY).forEach(_ -> upload("{a}slow", Content.SLOW));
+        upload("{a}broken", Content.BROKEN);
+        awaitItems("the second crash", _ -> attempts.size() >= 2 && down.isEmpty());
+        cluster.simulation().run(Duration.ofSeconds(3));
+        upload("{a}new", Content.SOUND);
+        cluster.simulation().run(Duration.ofSeconds(11));
+        int crashes = attempts.size();
+        require(
+                crashes > 2 || items().stream().noneMatch(item -> item.key().equals("{a}new")),
+                "a new task waits for all suspects");
+        program.count("isolations");
     }
 }

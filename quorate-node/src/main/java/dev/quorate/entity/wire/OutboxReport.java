@@ -27,6 +27,20 @@ public record OutboxReport(
         full = Objects.requireNonNullElse(full, List.of());
     }
 
+    private static final String FULL = "the outbox of entity ";
+
+    /// The sentence with which a write is rejected if its outbox is full.
+    ///
+    /// @param key such as `key ada`
+    public static String whyFull(String type, String key) {
+        return FULL + "%s, %s is full: retry later, and see `quorate outbox`".formatted(type, key);
+    }
+
+    /// Whether a rejection is from [#whyFull]. It concerns one key, and not its vShard.
+    public static boolean isOfFullOutbox(String sentence) {
+        return sentence.startsWith(FULL);
+    }
+
     /// Whether the sizes of a type count rows of outboxes, and no entities.
     public static boolean isOfOutbox(String type) {
         return type.contains(ROWS);

@@ -172,7 +172,13 @@ class QuorateListenerTest {
                     .until(() -> call(listener, "ACL WHOAMI").contains("default"));
             node.settings().set(setting, published.replace("n1 ", "n2 "));
 
-            assertThat(call(listener, "Q.INFO")).startsWith("-NOAUTH ");
+            // a connection that opens during the publication is closed with the anonymous ones
+            assertThat(
+                            await().atMost(LIMIT)
+                                    .until(
+                                            () -> call(listener, "Q.INFO"),
+                                            reply -> !reply.isEmpty()))
+                    .startsWith("-NOAUTH ");
             assertThat(call(listener, "AUTH pw", "ACL SETUSER default -ping"))
                     .isEqualTo("+OK +OK +OK ");
             assertThat(node.settings().get("redis.user.default"))

@@ -299,8 +299,16 @@ public final class PoisonedTasks {
     private void manySuspects() {
         IntStream.range(1, CONCURRENCY).forEach(_ -> upload("{a}slow", Content.SLOW));
         upload("{a}broken", Content.BROKEN);
-        awaitItems("the second crash", _ -> attempts.size() >= 2 && down.isEmpty());
-        cluster.simulation().run(Duration.ofSeconds(3));
+        cluster.await(
+                "the second crash",
+                LIMIT,
+                () ->
+                        attempts.size() >= 2 && !down.isEmpty()
+                                ? ""
+                                : "the attempts are " + attempts);
+        int before = begun;
+        cluster.await(
+                "the first isolated attempt", LIMIT, () -> begun > before ? "" : "none has begun");
         upload("{a}new", Content.SOUND);
         cluster.simulation().run(Duration.ofSeconds(11));
         int crashes = attempts.size();

@@ -1,6 +1,5 @@
 package dev.quorate.entity;
 
-import dev.quorate.node.Scheduler;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -12,6 +11,8 @@ import java.time.Instant;
 /// ```
 public final class RetryLater extends RuntimeException {
     private static final long serialVersionUID = 1L;
+
+    private static final Instant TIME_MAX = Instant.parse("2201-01-01T00:00:00Z");
 
     private final Duration delay;
     private final Instant time;
@@ -26,10 +27,13 @@ public final class RetryLater extends RuntimeException {
 
     /// Retries at a time, or at once if it has passed.
     ///
-    /// @throws IllegalArgumentException if the time is more than 100 years ahead
+    /// @throws IllegalArgumentException if the time lies after the year 2200
     public RetryLater(String cause, Instant time) {
         this(cause, Duration.ZERO, time);
-        EntityLimits.requireWithinReach(time, LogTime.instant(Scheduler.system().wallMicros()));
+        if (time.isAfter(TIME_MAX)) {
+            throw new IllegalArgumentException(
+                    "the time " + time + " lies after the year 2200: check its unit");
+        }
     }
 
     private RetryLater(String cause, Duration delay, Instant time) {

@@ -1,8 +1,7 @@
 package dev.quorate.node.archive;
 
-import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.BackupPlans;
 import dev.quorate.node.objects.TargetAddress;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +11,8 @@ import org.jspecify.annotations.Nullable;
 public record ArchivePlan(TargetAddress target, String id) {
     /// The plan in the settings of a cluster; null if there is none.
     public static @Nullable ArchivePlan in(Map<String, String> settings) {
-        List<String> lines = settings.getOrDefault(ArchiveSettings.ARCHIVE, "").lines().toList();
-        return lines.size() < 2
-                ? null
-                : new ArchivePlan(
-                        new TargetAddress(lines.getFirst(), lines.size() > 2 ? lines.get(1) : ""),
-                        lines.getLast());
+        BackupPlans.Archive plan = BackupPlans.archiveIn(settings);
+        return plan == null ? null : new ArchivePlan(TargetAddress.of(plan.target()), plan.id());
     }
 
     /// The value of the setting.

@@ -1,6 +1,7 @@
 package dev.quorate.node.archive;
 
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.BackupPlans;
 import dev.quorate.metadata.BackupVerification;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.objects.Keyring;
@@ -86,9 +87,8 @@ public final class BackupDriver implements AutoCloseable {
 
     /// The location whose backups are verified; null for none.
     public static @Nullable TargetAddress target(Map<String, String> settings) {
-        BackupSchedule schedule = BackupSchedule.in(settings);
-        ArchivePlan archive = ArchivePlan.in(settings);
-        return schedule != null ? schedule.target() : archive == null ? null : archive.target();
+        BackupPlans.Target target = BackupPlans.targetIn(settings);
+        return target == null ? null : TargetAddress.of(target);
     }
 
     /// Why this node cannot use that location; empty if it can, or does not have it.

@@ -1,15 +1,13 @@
 package dev.quorate.node.archive;
 
-import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.BackupPlans;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.objects.ObjectStore;
 import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -24,18 +22,14 @@ public record BackupSchedule(TargetAddress target, Duration interval, Instant si
 
     /// The schedule in the settings of a cluster; null if there is no valid one.
     public static @Nullable BackupSchedule in(Map<String, String> settings) {
-        List<String> lines = settings.getOrDefault(ArchiveSettings.SCHEDULE, "").lines().toList();
-        try {
-            return lines.size() < 4
-                    ? null
-                    : new BackupSchedule(
-                            new TargetAddress(lines.get(0), lines.size() > 4 ? lines.get(4) : ""),
-                            Duration.parse(lines.get(1)),
-                            Instant.parse(lines.get(2)),
-                            Integer.parseInt(lines.get(3)));
-        } catch (DateTimeException | IllegalArgumentException _) {
-            return null;
-        }
+        BackupPlans.Schedule plan = BackupPlans.scheduleIn(settings);
+        return plan == null
+                ? null
+                : new BackupSchedule(
+                        TargetAddress.of(plan.target()),
+                        plan.interval(),
+                        plan.since(),
+                        plan.keep());
     }
 
     /// The value of the setting.
@@ -51,16 +45,12 @@ public record BackupSchedule(TargetAddress target, Duration interval, Instant si
 
     /// The command that sets this schedule.
     public String command() {
-        long seconds = interval.toSeconds();
-        String every =
-                seconds % 3_600 == 0
-                        ? seconds / 3_600 + "h"
-                        : seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
-        return "quorate backup "
-                + target.arguments()
-                + " --every "
-                + every
-                + (keep == 0 ? "" : " --keep " + keep);
+        return new BackupPlans.Schedule(
+                        new BackupPlans.Target(target.location(), target.keyFile()),
+                        interval,
+                        since,
+                        keep)
+                .command();
     }
 
     /// Marks a location as this schedule's.

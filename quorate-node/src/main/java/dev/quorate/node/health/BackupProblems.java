@@ -2,14 +2,11 @@ package dev.quorate.node.health;
 
 import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.BackupPlans;
 import dev.quorate.metadata.BackupVerification;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
-import dev.quorate.node.archive.ArchivePlan;
-import dev.quorate.node.archive.BackupDriver;
-import dev.quorate.node.archive.BackupSchedule;
 import dev.quorate.node.health.Problem.Kind;
-import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.VShardSet;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -111,7 +108,7 @@ public final class BackupProblems {
                                 .begunAt(evidence.now().minusSeconds(jobs.archiveLagSeconds())));
             }
         }
-        ArchivePlan plan = ArchivePlan.in(evidence.metadata().settings());
+        BackupPlans.Archive plan = BackupPlans.archiveIn(evidence.metadata().settings());
         boolean mayBeWritten =
                 evidence.reports().stream().anyMatch(report -> report.host().jobs().archives())
                         || hasSilentNodes(evidence);
@@ -144,7 +141,7 @@ public final class BackupProblems {
 
     private static void addHoles(Evidence evidence, List<Problem> all) {
         MetadataView view = evidence.metadata();
-        ArchivePlan plan = ArchivePlan.in(view.settings());
+        BackupPlans.Archive plan = BackupPlans.archiveIn(view.settings());
         if (plan == null) {
             return;
         }
@@ -219,7 +216,7 @@ public final class BackupProblems {
 
     private static void addVerification(Map<String, String> settings, List<Problem> all) {
         BackupVerification last = BackupVerification.in(settings);
-        TargetAddress target = BackupDriver.target(settings);
+        BackupPlans.Target target = BackupPlans.targetIn(settings);
         if (target != null && !last.problem().isEmpty()) {
             boolean isDamaged = last.state() == BackupVerification.State.DAMAGED;
             all.add(
@@ -240,7 +237,7 @@ public final class BackupProblems {
 
     private static void addSchedule(Evidence evidence, @Nullable Instant last, List<Problem> all) {
         Map<String, String> settings = evidence.metadata().settings();
-        BackupSchedule schedule = BackupSchedule.in(settings);
+        BackupPlans.Schedule schedule = BackupPlans.scheduleIn(settings);
         if (schedule == null) {
             if (!settings.getOrDefault(ArchiveSettings.SCHEDULE, "").isEmpty()) {
                 all.add(invalidSchedule());
@@ -263,7 +260,7 @@ public final class BackupProblems {
     }
 
     /// Nodes without an admin interface, which report no build, take no backups.
-    private static boolean isMissing(BackupSchedule schedule, Evidence evidence) {
+    private static boolean isMissing(BackupPlans.Schedule schedule, Evidence evidence) {
         List<@Nullable String> missing =
                 evidence.reports().stream()
                         .filter(report -> !report.host().build().isEmpty())
@@ -275,7 +272,7 @@ public final class BackupProblems {
     }
 
     private static void addOverdue(
-            BackupSchedule schedule, @Nullable Instant last, Instant now, List<Problem> all) {
+            BackupPlans.Schedule schedule, @Nullable Instant last, Instant now, List<Problem> all) {
         Instant set = schedule.since();
         Instant due = (last == null || last.isBefore(set) ? set : last).plus(schedule.interval());
         // the backup itself takes time

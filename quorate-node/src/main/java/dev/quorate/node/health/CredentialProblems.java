@@ -43,8 +43,10 @@ final class CredentialProblems {
                             "The recovery may have lost the removal or a new password of these users: %s."
                                     .formatted(Evidence.names(revived)),
                             "`quorate user list` marks them. Remove those that were revoked with"
-                                + " `quorate user remove NAME`, or replace their passwords. Then"
-                                + " run `quorate user confirm`."));
+                                    + " `quorate user remove NAME`, or replace their passwords;"
+                                    + " redis:default may have none now, and gets one with `quorate"
+                                    + " user reset-default --keep-rights`. Then run `quorate user"
+                                    + " confirm`."));
         }
         return all;
     }

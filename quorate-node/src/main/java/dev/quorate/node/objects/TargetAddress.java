@@ -1,7 +1,7 @@
 package dev.quorate.node.objects;
 
+import dev.quorate.metadata.BackupPlans;
 import dev.quorate.node.backup.BackupFailed;
-import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -102,7 +102,11 @@ public record TargetAddress(String location, String keyFile) {
 
     /// This address as arguments of `quorate backup`, quoted for a shell.
     public String arguments() {
-        return PrintableText.shellWord(location)
-                + (keyFile.isEmpty() ? "" : " --key-file " + PrintableText.shellWord(keyFile));
+        return new BackupPlans.Target(location, keyFile).arguments();
+    }
+
+    /// The address in a setting.
+    public static TargetAddress of(BackupPlans.Target stored) {
+        return new TargetAddress(stored.location(), stored.keyFile());
     }
 }

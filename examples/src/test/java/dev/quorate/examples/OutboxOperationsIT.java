@@ -340,7 +340,9 @@ class OutboxOperationsIT {
             assertThat(command(1, node, admin, "outbox", "--pause", "Mial"))
                     .contains("no class of tasks Mial");
             command(0, node, admin, "outbox", "--pause", "Mail");
-            node.entity(type, "flood").ask(new Flood(EntityLimits.OUTBOX_ITEMS));
+            node.entity(type, "flood")
+                    .withDeadline(LIMIT)
+                    .ask(new Flood(EntityLimits.OUTBOX_ITEMS));
             node.entity(type, "other").ask(new Post("after the pause"));
             awaitProblem(node, "quorate outbox --resume Mail");
             awaitProblem(node, "are full or almost full, at least 1, among them that of key flood");

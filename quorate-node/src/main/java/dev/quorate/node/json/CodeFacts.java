@@ -93,7 +93,9 @@ final class CodeFacts {
                     ShapeFacts.of(
                             (absent.usesInput() ? ShapeFacts.DERIVED : "")
                                     + absent
-                                    + (absent.varies() ? " " + ShapeFacts.VARIES : "")));
+                                    + (absent.has(Formula.Trait.VARIES)
+                                            ? " " + ShapeFacts.VARIES
+                                            : "")));
         }
         return facts;
     }
@@ -119,10 +121,10 @@ final class CodeFacts {
         if (value == null) {
             return null;
         }
-        Formula changes = run.state().changesOf(object);
-        return changes.equals(Symbol.ZERO.formula)
+        List<Formula> changes = List.of(run.state().changesOf(object), run.state().changesOfAny());
+        return changes.stream().allMatch(Symbol.ZERO.formula::equals)
                 ? run.state().formulaOf(value)
-                : Formula.of("after", changes, run.state().formulaOf(value));
+                : Formula.of("after", Formula.of("", changes), run.state().formulaOf(value));
     }
 
     /// Null if the class always refuses these values.
@@ -241,7 +243,7 @@ final class CodeFacts {
     }
 
     private String hashOfEquality() {
-        return CodeHash.of(type, Set.of("equals", "hashCode")::contains).toString();
+        return CodeHash.of(type, Set.of("equals", "hashCode", "<init>")::contains).toString();
     }
 
     /// [ShapeFacts#COMPARED]: the result of `equals` for two objects that differ in one property.
@@ -287,9 +289,27 @@ final class CodeFacts {
 
     /// [ShapeFacts#ORDER].
     String order() {
-        return Comparable.class.isAssignableFrom(type)
-                ? "a compareTo with the code " + CodeHash.of(type, "compareTo"::equals)
-                : "no compareTo";
+        if (!Comparable.class.isAssignableFrom(type)) {
+            return "no compareTo";
+        }
+        CodeHash code = CodeHash.of(type, "compareTo"::equals);
+        return "a compareTo with the code " + Formula.of(code + fieldsReadBy(code));
+    }
+
+    /// How the fields are filled, since a constructor may compute a sort key.
+    private String fieldsReadBy(CodeHash code) {
+        try {
+            var run = new SymbolicExecution(bodies, /* areInputsDistinct= */ false);
+            Symbol object = required(build(run, Symbol::input));
+            return run.state().fieldsOf(object).keySet().stream()
+                    .filter(code::reads)
+                    .map(name ->
+                            run.state().formulaOf(run.state().read(object, name, Formula.of(name))))
+                    .toList()
+                    .toString();
+        } catch (SymbolicExecution.Unsupported _) {
+            return hashOfReading("", "compareTo");
+        }
     }
 
     /// What the constructor or factory for the text of a key puts into each field, as

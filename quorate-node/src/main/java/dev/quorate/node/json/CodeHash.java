@@ -32,7 +32,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -65,6 +64,8 @@ final class CodeHash {
     private final Set<Used> reached = new HashSet<>();
     private final Queue<Used> unread = new ArrayDeque<>();
     private final List<String> bodies = new ArrayList<>();
+    private final List<MethodModel> methods = new ArrayList<>();
+    private final Set<String> fields = new HashSet<>();
 
     private final Set<Class<?>> enums = new HashSet<>();
     private final Map<Class<?>, List<Class<?>>> subclasses;
@@ -91,6 +92,13 @@ final class CodeHash {
     CodeHash ofInstruction(Instruction instruction) {
         CodeHash code = new CodeHash(this);
         code.bodies.add(code.textOf(List.of(instruction), String::valueOf));
+        return code.complete();
+    }
+
+    /// The methods through which a library can call an object of this class.
+    CodeHash ofCallbacks(Class<?> type) {
+        CodeHash code = new CodeHash(this);
+        code.reachCallbacks(type);
         return code.complete();
     }
 
@@ -203,6 +211,16 @@ final class CodeHash {
         return bodies.isEmpty();
     }
 
+    /// The methods that are in the hash, without static initializers.
+    List<MethodModel> methods() {
+        return methods;
+    }
+
+    /// Whether the code reads an instance field with this name.
+    boolean reads(String field) {
+        return fields.contains(field);
+    }
+
     /// Whether a default depends on other parameters, so that one sample does not show it.
     boolean usesParameters() {
         return usesParameters;
@@ -278,8 +296,8 @@ final class CodeHash {
         }
         if (name.equals("<init>")) {
             reach(new Used(owner, name, descriptor, /* isField= */ false));
-            // only a library calls the methods of a comparator or callback
-            if (owner.isAnonymousClass() || Comparator.class.isAssignableFrom(owner)) {
+            reachCallbacks(owner);
+            if (owner.isAnonymousClass()) {
                 methodsOf(owner)
                         .forEach(one ->
                                 reach(
@@ -302,6 +320,33 @@ final class CodeHash {
                             .filter(one -> SinceVersions.ofClass(one) == 1)
                             .forEach(one ->
                                     reach(new Used(one, name, descriptor, /* isField= */ false)));
+        }
+    }
+
+    /// Reaches the methods that override those of a library. Those of `Object` change with each new
+    /// field, and have facts of their own.
+    private void reachCallbacks(Class<?> type) {
+        Set<String> names = new HashSet<>();
+        collectLibraryMethods(type, names);
+        names.removeAll(List.of("equals", "hashCode", "toString"));
+        for (Class<?> own = type; own != null && isFollowed(own); own = own.getSuperclass()) {
+            for (String name : names) {
+                reach(new Used(own, name, "", /* isField= */ false));
+            }
+        }
+    }
+
+    private void collectLibraryMethods(@Nullable Class<?> type, Set<String> names) {
+        if (type == null || type == Object.class || type == Enum.class) {
+            return;
+        }
+        if (!isFollowed(type)) {
+            methodsOf(type).forEach(one -> names.add(one.methodName().stringValue()));
+            names.removeIf(name -> name.startsWith("<"));
+        }
+        collectLibraryMethods(type.getSuperclass(), names);
+        for (Class<?> other : type.getInterfaces()) {
+            collectLibraryMethods(other, names);
         }
     }
 
@@ -330,6 +375,9 @@ final class CodeHash {
                     && (used.descriptor().isEmpty()
                             || method.methodType().equalsString(used.descriptor()))) {
                 bodies.add(textOf(code, String::valueOf));
+                if (!used.name().equals("<clinit>")) {
+                    methods.add(method);
+                }
             }
         }
     }
@@ -405,6 +453,9 @@ final class CodeHash {
             case ConstantInstruction constant -> textOf(constant.constantValue());
             case FieldInstruction field -> {
                 Class<?> owner = load(field.owner().asSymbol());
+                if (field.opcode() == Opcode.GETFIELD) {
+                    fields.add(field.name().stringValue());
+                }
                 if (owner != null && owner.isEnum()) {
                     if (field.opcode() == Opcode.GETFIELD) {
                         enums.add(owner);

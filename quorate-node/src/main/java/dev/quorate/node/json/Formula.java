@@ -2,24 +2,54 @@ package dev.quorate.node.json;
 
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.Hash64;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /// The hash of an expression that [SymbolicExecution] has derived.
 ///
-/// @param usesInput whether it depends on a value of the JSON
-/// @param varies whether it reads a clock, random numbers or the environment
-record Formula(long hash, boolean usesInput, boolean varies) {
+/// @param traits its own, and those of all operands
+record Formula(long hash, Set<Trait> traits) {
+    enum Trait {
+        /// It depends on a value of the JSON.
+        USES_INPUT,
+
+        /// It reads a clock, random numbers or the environment.
+        VARIES,
+
+        /// It has code that is not inlined, such as a lambda, and that modifies existing objects.
+        WRITES,
+
+        /// It may depend on any field of the examined object, so equal formulas prove nothing.
+        OPAQUE
+    }
+
     static Formula of(String operation, Formula... operands) {
         return of(operation, List.of(operands));
     }
 
     static Formula of(String operation, List<Formula> operands) {
         BytesWriter all = new BytesWriter().text(operation);
-        operands.forEach(one -> all.i64(one.hash()));
-        return new Formula(
-                Hash64.of(all.finish()),
-                operands.stream().anyMatch(Formula::usesInput),
-                operands.stream().anyMatch(Formula::varies));
+        Set<Trait> traits = EnumSet.noneOf(Trait.class);
+        for (Formula one : operands) {
+            all.i64(one.hash());
+            traits.addAll(one.traits());
+        }
+        return new Formula(Hash64.of(all.finish()), traits);
+    }
+
+    Formula with(Trait trait, boolean applies) {
+        Set<Trait> more = EnumSet.of(trait);
+        more.addAll(traits);
+        return applies ? new Formula(hash, more) : this;
+    }
+
+    boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    boolean usesInput() {
+        return has(Trait.USES_INPUT);
     }
 
     /// The hash in hexadecimal digits.

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the bytecode for the [SymbolicExecution] of one class: that of the class, of its
@@ -27,7 +28,23 @@ final class MethodBodies {
     private final Class<?> root;
     private final CodeHash hashes;
     private final Map<Signature, Optional<Body>> found = new HashMap<>();
-    private final IdentityHashMap<Instruction, Formula> formulas = new IdentityHashMap<>();
+    private final IdentityHashMap<Instruction, Code> instructions = new IdentityHashMap<>();
+    private final Map<Class<?>, Code> callbacks = new HashMap<>();
+
+    /// The methods that are known to modify existing objects, or known not to.
+    final IdentityHashMap<MethodModel, Boolean> writers = new IdentityHashMap<>();
+
+    private record Code(Formula hash, List<MethodModel> methods) {
+        static Code of(CodeHash code) {
+            return new Code(
+                    Formula.of(code.toString()).with(Formula.Trait.VARIES, code.varies()),
+                    code.methods());
+        }
+
+        Formula formula(Predicate<MethodModel> writes) {
+            return hash.with(Formula.Trait.WRITES, methods.stream().anyMatch(writes));
+        }
+    }
 
     private record Signature(Class<?> owner, String name, MethodTypeDesc type) {}
 
@@ -64,16 +81,26 @@ final class MethodBodies {
     }
 
     /// The formula of an instruction, with the hash of the application's code that it uses.
-    Formula formulaOf(Instruction instruction) {
-        return formulas.computeIfAbsent(
-                instruction,
-                _ -> {
-                    CodeHash code = hashes.ofInstruction(instruction);
-                    return new Formula(
-                            Formula.of(code.toString()).hash(),
-                            /* usesInput= */ false,
-                            code.varies());
-                });
+    ///
+    /// @param writes tells whether a method modifies existing objects
+    Formula formulaOf(Instruction instruction, Predicate<MethodModel> writes) {
+        Code code =
+                instructions.computeIfAbsent(
+                        instruction, _ -> Code.of(hashes.ofInstruction(instruction)));
+        return code.formula(writes);
+    }
+
+    /// The formula of a new object, with the hash of its methods that libraries can call.
+    Formula formulaOfNew(Class<?> type, Predicate<MethodModel> writes) {
+        if (isRoot(type)) {
+            return Formula.of("new").with(Formula.Trait.OPAQUE, /* applies= */ true);
+        }
+        // a class of the application may be renamed
+        return CodeHash.isLibrary(type)
+                ? Formula.of("new " + type.getName())
+                : callbacks
+                        .computeIfAbsent(type, _ -> Code.of(hashes.ofCallbacks(type)))
+                        .formula(writes);
     }
 
     /// The method that a call runs; null if it is of a library, or depends on an unknown receiver.
@@ -105,7 +132,7 @@ final class MethodBodies {
             for (MethodModel method : hashes.methodsOf(own)) {
                 if (method.methodName().equalsString(wanted.name())
                         && method.methodType().equalsString(wanted.type().descriptorString())) {
-                    return method.code().map(code -> bodyOf(method, code));
+                    return method.code().map(_ -> bodyOf(method));
                 }
             }
             own = own.getSuperclass();
@@ -118,7 +145,9 @@ final class MethodBodies {
                 || (type.isAssignableFrom(root) && !CodeHash.isLibrary(type));
     }
 
-    private static Body bodyOf(MethodModel method, CodeModel model) {
+    /// The body of a method that has code.
+    static Body bodyOf(MethodModel method) {
+        CodeModel model = method.code().orElseThrow();
         List<CodeElement> code = model.elementList();
         Map<Label, Integer> positions = new HashMap<>();
         for (int at = 0; at < code.size(); at++) {

@@ -26,6 +26,9 @@ final class Symbol {
     /// An object that the executed code has created.
     record Created(Class<?> type) implements Source {}
 
+    /// An array that the executed code has created.
+    record NewArray() implements Source {}
+
     /// One of two values, from branches that have joined.
     record Choice(Formula condition, Symbol first, Symbol second) implements Source {}
 
@@ -44,9 +47,9 @@ final class Symbol {
     }
 
     static Symbol input(String name) {
-        long hash = Formula.of("input " + name).hash();
         return new Symbol(
-                new Formula(hash, /* usesInput= */ true, /* varies= */ false), new Input());
+                Formula.of("input " + name).with(Formula.Trait.USES_INPUT, /* applies= */ true),
+                new Input());
     }
 
     static Symbol of(boolean flag) {
@@ -76,5 +79,18 @@ final class Symbol {
     /// Null unless the executed code has created this object.
     @Nullable Class<?> createdClass() {
         return source instanceof Created(Class<?> type) ? type : null;
+    }
+
+    /// Whether the executed code has created this object or array.
+    boolean isNew() {
+        return source instanceof Created || source instanceof NewArray;
+    }
+
+    /// Whether this is a value of the JSON, or known to be a part of one.
+    boolean isWithinInput() {
+        return source instanceof Input
+                || (source instanceof Computed(List<Symbol> owners)
+                        && owners.size() == 1
+                        && owners.getFirst().isWithinInput());
     }
 }

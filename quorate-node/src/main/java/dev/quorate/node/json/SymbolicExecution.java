@@ -4,6 +4,7 @@ import dev.quorate.mapping.TypeGraph;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.Instruction;
 import java.lang.classfile.Label;
+import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
 import java.lang.classfile.TypeKind;
 import java.lang.classfile.instruction.ArrayLoadInstruction;
@@ -33,8 +34,10 @@ import java.lang.classfile.instruction.TableSwitchInstruction;
 import java.lang.classfile.instruction.ThrowInstruction;
 import java.lang.classfile.instruction.TypeCheckInstruction;
 import java.lang.constant.ClassDesc;
+import java.lang.constant.DirectMethodHandleDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.AccessFlag;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -58,7 +61,8 @@ import org.jspecify.annotations.Nullable;
 /// check: a branch that throws leaves no trace. Unlike a sample, it covers all values.
 ///
 /// Methods of the application are inlined, and loops are unrolled. A method of a library is known
-/// only by its name. No code of the application runs.
+/// only by its name. A call that runs a lambda or other code that is not inlined may change any
+/// object, unless that code modifies only what it has created. No code of the application runs.
 final class SymbolicExecution {
     private static final int WORK_MAX = 1_000_000;
     private static final int DEPTH_MAX = 8;
@@ -97,6 +101,9 @@ final class SymbolicExecution {
     private final SymbolicState heap = new SymbolicState(new AtomicInteger(WORK_MAX));
     private int depth;
 
+    /// Whether no call is inlined.
+    private boolean isSingleMethod;
+
     /// The code is too long, or has an instruction that is not supported.
     static final class Unsupported extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -121,7 +128,7 @@ final class SymbolicExecution {
         List<Symbol> all = new ArrayList<>(arguments);
         boolean isConstructor = target instanceof Constructor;
         if (isConstructor) {
-            all.addFirst(heap.create(target.getDeclaringClass()));
+            all.addFirst(create(target.getDeclaringClass(), heap));
         }
         Class<?> receiver =
                 Modifier.isStatic(target.getModifiers())
@@ -172,6 +179,46 @@ final class SymbolicExecution {
         return end.pop();
     }
 
+    private Formula formulaOf(Instruction operation) {
+        return isSingleMethod
+                ? Formula.of(operation.toString())
+                : bodies.formulaOf(operation, this::writes);
+    }
+
+    private Symbol create(Class<?> type, SymbolicState state) {
+        return state.create(
+                type, isSingleMethod ? Formula.of("new") : bodies.formulaOfNew(type, this::writes));
+    }
+
+    /// Whether the method's own instructions modify an object that it has not created. The caller
+    /// also asks for each method that this one uses.
+    private boolean writes(MethodModel method) {
+        return bodies.writers.computeIfAbsent(
+                method,
+                _ ->
+                        new SymbolicExecution(bodies, /* areInputsDistinct= */ false)
+                                .hasSideEffects(method));
+    }
+
+    private boolean hasSideEffects(MethodModel method) {
+        isSingleMethod = true;
+        MethodTypeDesc type = method.methodTypeSymbol();
+        List<Symbol> arguments = new ArrayList<>();
+        if (!method.flags().has(AccessFlag.STATIC)) {
+            arguments.add(
+                    method.methodName().equalsString("<init>")
+                            ? create(Object.class, heap)
+                            : Symbol.input(""));
+        }
+        type.parameterList().forEach(_ -> arguments.add(Symbol.input("" + arguments.size())));
+        try {
+            inline(MethodBodies.bodyOf(method), type, arguments, heap);
+            return heap.hasSideEffects();
+        } catch (Unsupported _) {
+            return true;
+        }
+    }
+
     /// An object of the examined class counts without its fields, since it may gain some.
     private List<Formula> formulasOf(List<Symbol> values, SymbolicState state) {
         return values.stream()
@@ -181,8 +228,13 @@ final class SymbolicExecution {
 
     private Formula formulaOf(Instruction operation, List<Symbol> operands, SymbolicState state) {
         List<Formula> all = new ArrayList<>(formulasOf(operands, state));
-        all.add(bodies.formulaOf(operation));
+        all.add(formulaOf(operation));
         return Formula.of("", all);
+    }
+
+    private static boolean isModifier(DirectMethodHandleDesc method) {
+        String owner = method.owner().descriptorString().replaceAll("^L|;$", "");
+        return MODIFIER.matcher(owner + "." + method.methodName() + "(").matches();
     }
 
     /// Null if it is not known.
@@ -199,7 +251,8 @@ final class SymbolicExecution {
         if (bodies.isRoot(one.createdClass()) && bodies.isRoot(other.createdClass())) {
             return false;
         }
-        if (state.formulaOf(one).equals(state.formulaOf(other))) {
+        Formula first = state.formulaOf(one);
+        if (first.equals(state.formulaOf(other)) && !first.has(Formula.Trait.OPAQUE)) {
             return true;
         }
         return (one.source instanceof Symbol.Input && other.source instanceof Symbol.Input)
@@ -353,9 +406,12 @@ final class SymbolicExecution {
                     state.change(state.pop(), change.formula);
                 }
                 case NewObjectInstruction object ->
-                        state.stack.add(state.create(bodies.load(object.className().asSymbol())));
+                        state.stack.add(create(bodies.load(object.className().asSymbol()), state));
                 case NewPrimitiveArrayInstruction _, NewReferenceArrayInstruction _ ->
-                        state.stack.add(computed(instruction, state.pop()));
+                        state.stack.add(
+                                new Symbol(
+                                        computed(instruction, state.pop()).formula,
+                                        new Symbol.NewArray()));
                 case NewMultiArrayInstruction array -> {
                     Symbol[] sizes = new Symbol[array.dimensions()];
                     Arrays.setAll(sizes, _ -> state.pop());
@@ -433,8 +489,7 @@ final class SymbolicExecution {
             switch (field.opcode()) {
                 case GETSTATIC -> state.push(computed(field), kind);
                 case PUTSTATIC -> state.pop(kind);
-                case GETFIELD ->
-                        state.push(state.read(state.pop(), name, bodies.formulaOf(field)), kind);
+                case GETFIELD -> state.push(state.read(state.pop(), name, formulaOf(field)), kind);
                 default -> {
                     Symbol value = state.pop(kind);
                     state.write(state.pop(), name, value);
@@ -483,7 +538,8 @@ final class SymbolicExecution {
             }
             String name = call.name().stringValue();
             Class<?> receiver = arguments.isEmpty() ? null : arguments.getFirst().createdClass();
-            MethodBodies.Body target = depth < DEPTH_MAX ? bodies.find(call, receiver) : null;
+            MethodBodies.Body target =
+                    depth < DEPTH_MAX && !isSingleMethod ? bodies.find(call, receiver) : null;
             if (areInputsDistinct
                     && arguments.size() == 2
                     && COMPARISON.matcher(name).matches()
@@ -511,17 +567,24 @@ final class SymbolicExecution {
                 return arguments.getFirst();
             }
             Formula formula = formulaOf(call, arguments, state);
-            if (arguments.isEmpty() || method.matches("java/lang/(Object|Record)\\.<init>.*")) {
+            if (method.matches("java/lang/(Object|Record)\\.<init>.*")) {
                 return Symbol.computed(formula);
             }
-            if (name.equals("forEach")) {
-                state.change(arguments.getLast(), formula); // and so what the lambda has captured
-            } else if (name.equals("arraycopy")) {
+            if (formula.has(Formula.Trait.WRITES)) {
+                state.changeAny(formula);
+            }
+            if (arguments.isEmpty()) {
+                return Symbol.computed(formula);
+            }
+            if (name.equals("arraycopy")) {
                 state.change(arguments.get(2), formula);
             } else if (name.equals("<init>") || MODIFIER.matcher(method).matches()) {
                 state.change(arguments.getFirst(), formula);
             }
-            return PART.matcher(name).matches() || name.equals("append")
+            if (name.equals("append")) {
+                return arguments.getFirst();
+            }
+            return PART.matcher(name).matches()
                     ? new Symbol(formula, new Symbol.Computed(List.of(arguments.getFirst())))
                     : Symbol.computed(formula);
         }
@@ -532,10 +595,13 @@ final class SymbolicExecution {
             String factory = call.bootstrapMethod().owner().displayName();
             Class<?> type = arguments.isEmpty() ? null : arguments.getFirst().createdClass();
             if (!factory.equals("ObjectMethods") || type == null) {
-                return new Symbol(
-                        formulaOf(call, arguments, state),
-                        new Symbol.Computed(
-                                factory.equals("LambdaMetafactory") ? arguments : List.of()));
+                boolean isModifier =
+                        call.bootstrapArgs().stream()
+                                .anyMatch(one ->
+                                        one instanceof DirectMethodHandleDesc target
+                                                && isModifier(target));
+                return Symbol.computed(
+                        formulaOf(call, arguments, state).with(Formula.Trait.WRITES, isModifier));
             }
             if (!call.name().equalsString("equals")) {
                 return Symbol.computed(

@@ -20,6 +20,9 @@ final class SymbolicState {
 
     private static final int DEPTH_MAX = 4;
 
+    /// Stands for all objects when it is not known which of them has changed.
+    private static final Symbol ANY_OBJECT = Symbol.computed(Formula.of("any object"));
+
     final List<Symbol> stack = new ArrayList<>();
     final Map<Integer, Symbol> locals = new HashMap<>();
     private Map<Symbol, SortedMap<String, Symbol>> heap = new HashMap<>();
@@ -80,12 +83,8 @@ final class SymbolicState {
         return copy;
     }
 
-    Symbol create(Class<?> type) {
-        // the class of the application may be renamed
-        Symbol object =
-                new Symbol(
-                        Formula.of("new " + (CodeHash.isLibrary(type) ? type.getName() : "")),
-                        new Symbol.Created(type));
+    Symbol create(Class<?> type, Formula formula) {
+        Symbol object = new Symbol(formula, new Symbol.Created(type));
         heap.put(object, new TreeMap<>());
         return object;
     }
@@ -115,6 +114,25 @@ final class SymbolicState {
         if (owner.source instanceof Symbol.Computed(List<Symbol> owners)) {
             owners.forEach(one -> change(one, Formula.of(name, owner.formula, formulaOf(value))));
         }
+        // such as an element of a filtered list, which the original list also has
+        if (owner.formula.usesInput() && !owner.isNew() && !owner.isWithinInput()) {
+            changeAny(Formula.of(name, owner.formula, formulaOf(value)));
+        }
+    }
+
+    /// Notes an operation that may modify any object.
+    void changeAny(Formula operation) {
+        change(ANY_OBJECT, operation);
+    }
+
+    /// That of [Symbol#ZERO] if [#changeAny] has noted nothing.
+    Formula changesOfAny() {
+        return changesOf(ANY_OBJECT);
+    }
+
+    /// Whether the code has modified an object that it has not created.
+    boolean hasSideEffects() {
+        return heap.keySet().stream().anyMatch(one -> !one.isNew());
     }
 
     /// Notes an operation that modifies an object, such as sorting a list.

@@ -1,6 +1,9 @@
 package dev.quorate.node.json;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonKey;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -11,7 +14,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
+import dev.quorate.mapping.KotlinType;
 import dev.quorate.mapping.TypeGraph;
+import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -63,6 +68,8 @@ final class ClassFormats {
             addPlain(raw, format);
         } else {
             addOwnCode(type, format);
+            format.add(valueClassCodeOf(raw));
+            format.add(SharedNames.of(mapper, type));
         }
         return format;
     }
@@ -124,6 +131,24 @@ final class ClassFormats {
         } else if (type.getPackageName().equals("java.sql")) {
             format.add("of java.sql");
         }
+    }
+
+    /// The code that converts a value class; empty for none. Kotlin's module finds it itself, under
+    /// changed names.
+    static String valueClassCodeOf(@Nullable Class<?> type) {
+        if (type == null || !KotlinType.isValueClass(type)) {
+            return "";
+        }
+        Set<String> methods = new TreeSet<>();
+        for (Method method : type.getDeclaredMethods()) {
+            if (Stream.of(JsonCreator.class, JsonValue.class, JsonKey.class)
+                    .anyMatch(method::isAnnotationPresent)) {
+                methods.add(method.getName());
+            }
+        }
+        return methods.isEmpty()
+                ? ""
+                : "converted by the code " + CodeHash.of(type, methods::contains);
     }
 
     /// The methods that turn a whole value into a text or a number, and back.

@@ -157,7 +157,7 @@ final class ClassProbe {
                         ShapeFacts.VARIES;
                 case Object other ->
                         JsonShapes.shortened(
-                                mapper.writer()
+                                mapper.writerFor(accessor.getType())
                                         .withAttribute(CompositeKeys.MAPPER, mapper)
                                         .writeValueAsString(other));
             };

@@ -24,6 +24,7 @@ import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.LabelTarget;
 import java.lang.classfile.instruction.LoadInstruction;
 import java.lang.classfile.instruction.LookupSwitchInstruction;
+import java.lang.classfile.instruction.NewObjectInstruction;
 import java.lang.classfile.instruction.StoreInstruction;
 import java.lang.classfile.instruction.TableSwitchInstruction;
 import java.lang.constant.ClassDesc;
@@ -473,7 +474,9 @@ final class CodeHash {
                                     "",
                                     !isTable));
                 }
-                yield field.opcode() + field.name().stringValue();
+                yield field.opcode()
+                        + field.name().stringValue()
+                        + (field.opcode() == Opcode.GETSTATIC ? subtypeOf(owner) : "");
             }
             case InvokeInstruction call -> {
                 reachMethod(
@@ -488,6 +491,8 @@ final class CodeHash {
                     branch.opcode()
                             + " "
                             + targets.computeIfAbsent(branch.target(), _ -> targets.size());
+            case NewObjectInstruction object ->
+                    "new " + subtypeOf(load(object.className().asSymbol()));
             case IncrementInstruction increment -> "add " + increment.constant();
             case LookupSwitchInstruction choice ->
                     choice.cases().stream().map(one -> one.caseValue()).toList().toString();
@@ -495,6 +500,20 @@ final class CodeHash {
                     choice.cases().stream().map(one -> one.caseValue()).toList().toString();
             default -> instruction.opcode().name();
         };
+    }
+
+    /// Other classes may be renamed, but two subtypes can differ in nothing but their names.
+    ///
+    /// @return empty unless the class extends or implements a type of the application
+    static String subtypeOf(@Nullable Class<?> type) {
+        return type != null
+                        && !type.isEnum()
+                        && Stream.concat(
+                                        Stream.ofNullable(type.getSuperclass()),
+                                        Stream.of(type.getInterfaces()))
+                                .anyMatch(one -> !isLibrary(one))
+                ? type.getSimpleName()
+                : "";
     }
 
     private String textOf(Object constant) {

@@ -583,13 +583,14 @@ public final class JsonShapes {
         KotlinType declared = KotlinFacts.typeOf(owner.getBeanClass(), property);
         if (declared != null) {
             // a boxed one is in the format of its class
-            String number =
+            String unboxed =
                     property.getRawPrimaryType().equals(declared.type())
                             ? ""
-                            : KotlinType.specialNumberIn(declared.type());
+                            : KotlinType.specialNumberIn(declared.type())
+                                    + ClassFormats.valueClassCodeOf(declared.type());
             content =
                     withFormat(
-                            withMore(content, KotlinFacts.of(declared, owner, property)), number);
+                            withMore(content, KotlinFacts.of(declared, owner, property)), unboxed);
         }
         int since = Math.max(content.since(), AbsentValues.versionOf(accessor));
         if (since > 1

@@ -98,9 +98,11 @@ final class MethodBodies {
         // a class of the application may be renamed
         return CodeHash.isLibrary(type)
                 ? Formula.of("new " + type.getName())
-                : callbacks
-                        .computeIfAbsent(type, _ -> Code.of(hashes.ofCallbacks(type)))
-                        .formula(writes);
+                : Formula.of(
+                        CodeHash.subtypeOf(type),
+                        callbacks
+                                .computeIfAbsent(type, _ -> Code.of(hashes.ofCallbacks(type)))
+                                .formula(writes));
     }
 
     /// The method that a call runs; null if it is of a library, or depends on an unknown receiver.

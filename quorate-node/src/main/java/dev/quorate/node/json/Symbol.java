@@ -15,6 +15,9 @@ final class Symbol {
 
     final Source source;
 
+    /// Whether the executed code has created it, so that no value of the JSON is the same object.
+    final boolean isNew;
+
     /// Where a value comes from.
     sealed interface Source {}
 
@@ -29,6 +32,9 @@ final class Symbol {
     /// An array that the executed code has created.
     record NewArray() implements Source {}
 
+    /// A value of a new map that holds only new values.
+    record NewPart(Symbol owner) implements Source {}
+
     /// One of two values, from branches that have joined.
     record Choice(Formula condition, Symbol first, Symbol second) implements Source {}
 
@@ -40,6 +46,12 @@ final class Symbol {
     Symbol(Formula formula, Source source) {
         this.formula = formula;
         this.source = source;
+        isNew =
+                switch (source) {
+                    case Created _, NewArray _, NewPart _ -> true;
+                    case Choice(var _, Symbol first, Symbol second) -> first.isNew && second.isNew;
+                    case Constant _, Input _, Computed _ -> false;
+                };
     }
 
     static Symbol computed(Formula formula) {
@@ -79,11 +91,6 @@ final class Symbol {
     /// Null unless the executed code has created this object.
     @Nullable Class<?> createdClass() {
         return source instanceof Created(Class<?> type) ? type : null;
-    }
-
-    /// Whether the executed code has created this object or array.
-    boolean isNew() {
-        return source instanceof Created || source instanceof NewArray;
     }
 
     /// Whether this is a value of the JSON, or known to be a part of one.

@@ -96,6 +96,8 @@ final class SymbolicExecution {
     private static final Pattern COMPARISON =
             Pattern.compile("equals(-impl0)?|deepEquals|areEqual|compare");
 
+    private static final String MAP_GET = "java/util/Map.get(Ljava/lang/Object;)Ljava/lang/Object;";
+
     private final MethodBodies bodies;
     private final boolean areInputsDistinct;
     private final SymbolicState heap = new SymbolicState(new AtomicInteger(WORK_MAX));
@@ -580,6 +582,14 @@ final class SymbolicExecution {
                 state.change(arguments.get(2), formula);
             } else if (name.equals("<init>") || MODIFIER.matcher(method).matches()) {
                 state.change(arguments.getFirst(), formula);
+                state.hold(
+                        arguments.getFirst(),
+                        name.equals("put") || arguments.size() == 1
+                                ? arguments.getLast()
+                                : Symbol.computed(formula));
+            }
+            if (method.equals(MAP_GET) && state.holdsOnlyNew(arguments.getFirst())) {
+                return new Symbol(formula, new Symbol.NewPart(arguments.getFirst()));
             }
             if (name.equals("append")) {
                 return arguments.getFirst();

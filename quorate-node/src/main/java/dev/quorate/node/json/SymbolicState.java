@@ -18,6 +18,9 @@ final class SymbolicState {
     /// The field that sums up the changes of an object whose real fields are not tracked.
     private static final String CHANGES = "";
 
+    /// The field that is set once a new container holds an object that is not new.
+    private static final String SHARES = " shares";
+
     private static final int DEPTH_MAX = 4;
 
     /// Stands for all objects when it is not known which of them has changed.
@@ -111,13 +114,34 @@ final class SymbolicState {
         if (!(owner.source instanceof Symbol.Constant)) {
             heap.computeIfAbsent(owner, _ -> new TreeMap<>()).put(name, value);
         }
-        if (owner.source instanceof Symbol.Computed(List<Symbol> owners)) {
-            owners.forEach(one -> change(one, Formula.of(name, owner.formula, formulaOf(value))));
-        }
+        List<Symbol> owners =
+                switch (owner.source) {
+                    case Symbol.Computed(List<Symbol> known) -> known;
+                    case Symbol.NewPart(Symbol map) -> List.of(map);
+                    case Symbol.Choice(var _, Symbol first, Symbol second) when owner.isNew ->
+                            List.of(first, second);
+                    default -> List.of();
+                };
+        owners.forEach(one -> change(one, Formula.of(name, owner.formula, formulaOf(value))));
         // such as an element of a filtered list, which the original list also has
-        if (owner.formula.usesInput() && !owner.isNew() && !owner.isWithinInput()) {
+        if (owner.formula.usesInput() && !owner.isNew && !owner.isWithinInput()) {
             changeAny(Formula.of(name, owner.formula, formulaOf(value)));
         }
+    }
+
+    /// Notes that a container may hold a value from now on.
+    void hold(Symbol container, Symbol value) {
+        if (container.createdClass() != null
+                && !value.isNew
+                && !(value.source instanceof Symbol.Constant)) {
+            write(container, SHARES, Symbol.ONE);
+        }
+    }
+
+    /// Whether a container and all its values are new, as for Kotlin's `groupBy`.
+    boolean holdsOnlyNew(Symbol container) {
+        return container.createdClass() != null
+                && fieldsOf(container).getOrDefault(SHARES, Symbol.ZERO).equals(Symbol.ZERO);
     }
 
     /// Notes an operation that may modify any object.
@@ -132,7 +156,7 @@ final class SymbolicState {
 
     /// Whether the code has modified an object that it has not created.
     boolean hasSideEffects() {
-        return heap.keySet().stream().anyMatch(one -> !one.isNew());
+        return heap.keySet().stream().anyMatch(one -> !one.isNew);
     }
 
     /// Notes an operation that modifies an object, such as sorting a list.

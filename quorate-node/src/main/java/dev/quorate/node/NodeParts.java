@@ -74,8 +74,10 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -485,7 +487,11 @@ final class NodeParts {
                     threads.start(
                             () -> new NodeParts(start, factory, transfer, journal, subsystems));
             parts.health.onFailure(parts::stopAll);
-            threads.onLoss(parts.health::failed);
+            // shared threads of the JDK and of Netty may have joined the group, and outlive the
+            // node
+            var health = new WeakReference<>(parts.health);
+            threads.onLoss(
+                    loss -> Optional.ofNullable(health.get()).ifPresent(own -> own.failed(loss)));
             if (parts.health.lifecycle() instanceof Lifecycle.Failed) {
                 // it failed before the failure action was set
                 parts.stopAll();

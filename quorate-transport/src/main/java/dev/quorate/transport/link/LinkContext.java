@@ -122,7 +122,7 @@ public final class LinkContext {
                     new ServerTls(
                             now,
                             QuicSslContextBuilder.forServer(new OwnKey(now), null)
-                                    .trustManager(trust)
+                                    .trustManager(trust.weakly())
                                     .clientAuth(ClientAuth.REQUIRE)
                                     .applicationProtocols(PROTOCOL_NAME)
                                     .earlyData(false)
@@ -148,7 +148,7 @@ public final class LinkContext {
     public QuicSslContext clientTls(NodeId peer, NodeIdentity now) {
         return QuicSslContextBuilder.forClient()
                 .keyManager(new OwnKey(now), null)
-                .trustManager(trust.expecting(peer))
+                .trustManager(trust.weakly().expecting(peer))
                 .applicationProtocols(PROTOCOL_NAME)
                 .earlyData(false)
                 .build();

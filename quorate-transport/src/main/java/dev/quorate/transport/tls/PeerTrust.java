@@ -9,6 +9,7 @@ import dev.quorate.transport.failure.Refused;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
+import java.lang.ref.WeakReference;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -61,14 +62,14 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     private final Supplier<X509TrustManager> chains;
     private final ClusterId cluster;
     private final NodeId self;
-    private final Pins pins;
+    private final Supplier<Pins> pins;
     private final @Nullable NodeId expected;
 
     private PeerTrust(
             Supplier<X509TrustManager> chains,
             ClusterId cluster,
             NodeId self,
-            Pins pins,
+            Supplier<Pins> pins,
             @Nullable NodeId expected) {
         this.chains = chains;
         this.cluster = cluster;
@@ -91,12 +92,27 @@ public final class PeerTrust extends X509ExtendedTrustManager {
                     return roots.manager();
                 };
         NodeName self = identity.now().name();
-        return new PeerTrust(chains, self.cluster(), self.node(), pins, null);
+        return new PeerTrust(chains, self.cluster(), self.node(), () -> pins, null);
     }
 
     /// Copy that accepts only one node.
     public PeerTrust expecting(NodeId node) {
         return new PeerTrust(chains, cluster, self, pins, node);
+    }
+
+    /// Copy for a native TLS context, which refuses all peers once this one is garbage. Such a
+    /// context holds its trust manager until it is collected itself, and the node holds the
+    /// context, so a strong reference would keep a closed node on the heap.
+    public PeerTrust weakly() {
+        WeakReference<PeerTrust> original = new WeakReference<>(this);
+        Supplier<PeerTrust> present =
+                () -> Objects.requireNonNull(original.get(), "the node is closed");
+        return new PeerTrust(
+                () -> present.get().chains.get(),
+                cluster,
+                self,
+                () -> present.get().pins.get(),
+                expected);
     }
 
     /// Verifies the peer of an established connection, and returns its id.
@@ -153,9 +169,9 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         boolean isStaged;
         try {
             // in this order, because a confirmation first pins the key and then unstages it
-            isStaged = Objects.equals(key, pins.stagedPinOf(node));
-            pin = pins.pinOf(node);
-            gone = pin == null ? pins.whyGone(node, key) : null;
+            isStaged = Objects.equals(key, pins.get().stagedPinOf(node));
+            pin = pins.get().pinOf(node);
+            gone = pin == null ? pins.get().whyGone(node, key) : null;
         } catch (RuntimeException e) {
             throw new Refused(RefusalCode.INTERNAL, "cannot read the pin of " + node + ": " + e);
         }

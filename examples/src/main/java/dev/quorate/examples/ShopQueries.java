@@ -11,15 +11,16 @@ import dev.quorate.examples.Shop.Stock;
 import dev.quorate.indexes.EntityTable;
 import dev.quorate.node.Queries;
 import dev.quorate.tables.Column;
+import dev.quorate.tables.Page;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.relation.JoinKind;
 import dev.quorate.tables.relation.Relation;
 import dev.quorate.tables.search.Hit;
-import dev.quorate.tables.search.Text;
+import dev.quorate.tables.search.SearchBox;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
 /// The queries of the [Shop].
 ///
@@ -31,40 +32,42 @@ final class ShopQueries {
                             Column.string("stage"),
                             Column.string("item"),
                             Column.string("card"))
-                    .indexed("card");
+                    .indexedTogether("card", "item");
 
     static final EntityTable<Stock> ITEMS =
             EntityTable.of(
                             Shop.STOCK,
                             Column.integer("count"),
                             Column.integer("price"),
-                            Column.englishText("description"))
-                    .indexed("description");
+                            Column.foldedText("description"))
+                    .indexed("price", "description");
 
     private static final int PAGE_ROWS = 20;
 
     private ShopQueries() {}
 
-    static List<Map.Entry<String, Order>> ordersOf(Queries all, String card) {
-        return ORDERS.entriesOf(
-                ORDERS.records().where(column("card").eq(card)).limit(100).list(all));
+    static Page<Map.Entry<String, Order>> ordersOf(Queries all, String card, String token) {
+        return ORDERS.records()
+                .where(column("card").eq(card))
+                .orderBy(ascending("item"))
+                .page(all, PAGE_ROWS, token)
+                .map(ORDERS::entryOf);
     }
 
-    static List<Row> cheapest(Queries all, Optional<Row> last) {
-        Relation sorted = Relation.of(ITEMS.table()).orderBy(ascending("price"));
-        return last.map(sorted::after).orElse(sorted).limit(PAGE_ROWS).list(all);
+    static Page<Row> cheapest(Queries all, String token) {
+        return Relation.of(ITEMS.table()).orderBy(ascending("price")).page(all, PAGE_ROWS, token);
     }
 
-    static List<Hit> search(Queries all, String words) {
-        return Text.of(ITEMS.table(), "description")
+    static SearchBox.Result search(Queries all, String typed, String token) {
+        return SearchBox.of(ITEMS.table(), "description", 1)
                 .where(column("count").gt(0))
                 .fetch("price")
-                .search(all, words, 10);
+                .search(all, typed, PAGE_ROWS, token);
     }
 
     static List<Row> sales(Queries all) {
         return Relation.of(ORDERS.table())
-                .where(column("stage").eq("PAID"))
+                .where(column("stage").eq(Shop.Stage.PAID))
                 .join(
                         JoinKind.INNER,
                         Relation.of(ITEMS.table()).select("_key", "price").as("i"),
@@ -78,18 +81,21 @@ final class ShopQueries {
     static String execute(Queries all, List<String> words) {
         String rest = String.join(" ", words.subList(1, words.size()));
         return switch (words.getFirst()) {
-            case "card" -> ordersOf(all, rest).toString();
-            case "search" -> search(all, rest).stream().map(Hit::row).toList().toString();
+            case "card" -> allPages(token -> ordersOf(all, rest, token));
+            case "search" -> allPages(token -> search(all, rest, token).page().map(Hit::row));
+            case "list" -> allPages(token -> cheapest(all, token).map(Row::key));
             case "report" -> sales(all).toString();
-            case "list" ->
-                    Stream.iterate(
-                                    cheapest(all, Optional.empty()),
-                                    page -> !page.isEmpty(),
-                                    page -> cheapest(all, Optional.of(page.getLast())))
-                            .map(page -> page.stream().map(Row::key).toList())
-                            .toList()
-                            .toString();
             default -> "commands: stock, order, card, list, search, report";
         };
+    }
+
+    private static String allPages(Function<String, Page<?>> read) {
+        Page<?> page = read.apply("");
+        List<List<?>> pages = new ArrayList<>(List.of(page.items()));
+        while (page.hasNext()) {
+            page = read.apply(page.next());
+            pages.add(page.items());
+        }
+        return pages.toString();
     }
 }

@@ -92,7 +92,8 @@ final class LibraryTour {
     private static void awaitFound(Quorate node, int item) {
         await().atMost(LIMIT)
                 .ignoreExceptions()
-                .until(() -> ShopQueries.search(node.queries(), "n" + item).size() == 1);
+                .until(() ->
+                        ShopQueries.search(node.queries(), "\"n" + item + "\"", "").total() == 1);
     }
 
     private static void cluster(Path directory, Path backups) throws Exception {

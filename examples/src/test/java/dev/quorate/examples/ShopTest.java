@@ -130,7 +130,7 @@ class ShopTest {
             var _ = shop.apply("order o2 apple visa");
             var _ = shop.apply("order o3 pear declined");
 
-            assertThat(ShopQueries.ordersOf(node.queries(), "visa"))
+            assertThat(ShopQueries.ordersOf(node.queries(), "visa", "").items())
                     .extracting(Map.Entry::getKey)
                     .containsExactly("o1", "o2");
             assertThat(shop.apply("list")).isEqualTo("[[pear, apple, cherry]]");
@@ -140,7 +140,10 @@ class ShopTest {
             await().atMost(TIMEOUT)
                     .ignoreExceptions()
                     .untilAsserted(() ->
-                            assertThat(ShopQueries.search(node.queries(), "red cherry"))
+                            assertThat(
+                                            ShopQueries.search(node.queries(), "Red APP", "")
+                                                    .page()
+                                                    .items())
                                     .extracting(Hit::key)
                                     .containsExactly("apple"));
         }

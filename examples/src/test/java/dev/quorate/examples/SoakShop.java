@@ -1,9 +1,12 @@
 package dev.quorate.examples;
 
+import static dev.quorate.tables.relation.Expr.column;
+
 import dev.quorate.admin.NodeAdmin;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityHandle;
+import dev.quorate.indexes.EntityTable;
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.KvStateMachines;
 import dev.quorate.listener.server.ListenerSettings;
@@ -12,6 +15,8 @@ import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
 import dev.quorate.node.Procedures;
 import dev.quorate.node.Quorate;
+import dev.quorate.tables.Column;
+import dev.quorate.tables.search.Text;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +29,15 @@ import java.util.stream.Collectors;
 /// A node of `./build soak`: the [Shop] beside the Redis store, with accounts whose handler changes
 /// in each deployment. `SoakIT` of `quorate-app` compiles and runs it.
 public final class SoakShop {
+    /// As 0.3.0 declares it, so that searches work while a cluster is upgraded from that release.
+    private static final EntityTable<Shop.Stock> ITEMS =
+            EntityTable.of(
+                            Shop.STOCK,
+                            Column.integer("count"),
+                            Column.integer("price"),
+                            Column.englishText("description"))
+                    .indexed("description");
+
     record Account(long balance, long writes) {}
 
     record Earned(Account account, long points) {}
@@ -58,7 +72,7 @@ public final class SoakShop {
                         Quorate.builder(home)
                                 .machines(
                                         Entities.of(Shop.ORDER, Shop.STOCK, accounts)
-                                                .with(ShopQueries.ORDERS, ShopQueries.ITEMS)
+                                                .with(ShopQueries.ORDERS, ITEMS)
                                                 .beside(store))
                                 .procedures(procedures(accounts))
                                 .start()) {
@@ -112,13 +126,23 @@ public final class SoakShop {
                 .query(
                         OrdersOf.class,
                         (node, of) ->
-                                ShopQueries.ordersOf(node.queries(), of.card()).stream()
+                                ShopQueries.ORDERS
+                                        .entriesOf(
+                                                ShopQueries.ORDERS
+                                                        .records()
+                                                        .where(column("card").eq(of.card()))
+                                                        .limit(100)
+                                                        .list(node.queries()))
+                                        .stream()
                                         .map(Map.Entry::getKey)
                                         .toList())
                 .query(
                         Search.class,
                         (node, search) ->
-                                ShopQueries.search(node.queries(), search.words()).stream()
+                                Text.of(ITEMS.table(), "description")
+                                        .where(column("count").gt(0))
+                                        .search(node.queries(), search.words(), 10)
+                                        .stream()
                                         .map(hit -> hit.row().key())
                                         .toList())
                 .query(

@@ -175,7 +175,14 @@ public enum ClusterFeature {
     DELETED_RESULTS(ClusterVersion.V7),
     /// Delays, queues, fairness keys, backoffs and pauses of tasks, and logged attempts after a
     /// failover. Before, a write that delays or enqueues waits, and the others have no effect.
-    TASK_SCHEDULING(ClusterVersion.V7);
+    TASK_SCHEDULING(ClusterVersion.V7),
+
+    /// Search boxes, and queries that name a list or a folded text.
+    SEARCH_BOXES(ClusterVersion.V7),
+
+    /// Jobs and streams that open their views on replicas which have their columns. Before, they
+    /// may fail during a rollout that changes a column.
+    VIEW_PRECONDITIONS(ClusterVersion.V7);
 
     private final int since;
 

@@ -10,12 +10,17 @@ import dev.quorate.entity.Sorted;
 import dev.quorate.indexes.replica.HostedTables;
 import dev.quorate.indexes.replica.TableDefinition;
 import dev.quorate.tables.Column;
+import dev.quorate.tables.EntitySource;
+import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.relation.Relation;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// An entity type, or one of its collections, as a table that queries read. Immutable.
 ///
@@ -56,10 +61,34 @@ public final class EntityTable<V> implements DeclaredTable {
         return new EntityTable<>(TableDefinition.of(type.type(), collection, List.of(columns)));
     }
 
-    /// The same table with an index on each of these columns. Filters use it, and text, HNSW and
-    /// spatial searches need it. Collections have no indexes.
+    /// The same table with a column that a function computes, such as an address in lower case.
+    ///
+    /// @param column with a name that no component has
+    /// @param function must depend only on its argument. It returns what a component of the column
+    ///   may be, or null. If it throws, the write is refused. After a change of the source file
+    ///   that has it, each replica compares the column's indexes before they serve again
+    @SuppressWarnings("unchecked") // the table has values of V
+    public EntityTable<V> computed(
+            Column column, Function<? super V, ? extends @Nullable Object> function) {
+        return new EntityTable<>(definition.computed(column, (Function<Object, ?>) function));
+    }
+
+    /// The same table with an index on each of these columns. Filters and orders use it, and text,
+    /// HNSW and spatial searches need it. Collections have no indexes.
     public EntityTable<V> indexed(String... columns) {
-        return new EntityTable<>(definition.indexed(List.of(columns)));
+        TableDefinition more = definition;
+        for (String column : columns) {
+            more = more.indexed(List.of(column));
+        }
+        return new EntityTable<>(more);
+    }
+
+    /// The same table with one index on several columns. It serves equality on the first ones, with
+    /// a range or an order on the next: `("tenant", "placed")` gives a tenant's newest rows.
+    public EntityTable<V> indexedTogether(String first, String second, String... others) {
+        return new EntityTable<>(
+                definition.indexed(
+                        Stream.concat(Stream.of(first, second), Stream.of(others)).toList()));
     }
 
     /// The table for queries.
@@ -80,7 +109,20 @@ public final class EntityTable<V> implements DeclaredTable {
     /// The stored value in a row that has the column [#RECORD].
     ///
     /// @throws dev.quorate.entity.EntityException if this program cannot read it
+    /// @throws InvalidInput if the row is of another table
     public V recordOf(Row row) {
+        String name = definition.declared().name();
+        EntitySource other = row.source();
+        if (other != null && !other.name().equals(name)) {
+            throw new InvalidInput(
+                    InvalidInput.Problem.WRONG_TYPE,
+                    name,
+                    "the row "
+                            + row.key()
+                            + " is of table "
+                            + other.name()
+                            + "; use that table to read it");
+        }
         try {
             return definition.values().decode(row.get(RECORD, Bytes.class));
         } catch (UnknownCommand unreadable) {
@@ -91,9 +133,14 @@ public final class EntityTable<V> implements DeclaredTable {
         }
     }
 
+    /// The key and the stored value in a row of [#records], as for `page.map(ORDERS::entryOf)`.
+    public Map.Entry<String, V> entryOf(Row row) {
+        return Map.entry(row.key(), recordOf(row));
+    }
+
     /// The keys and stored values in rows of [#records], in their order.
     public List<Map.Entry<String, V>> entriesOf(List<Row> rows) {
-        return rows.stream().map(row -> Map.entry(row.key(), recordOf(row))).toList();
+        return rows.stream().map(this::entryOf).toList();
     }
 
     /// @hidden

@@ -13,9 +13,21 @@ import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
+import dev.quorate.tables.Table;
+import dev.quorate.tables.Tuple;
+import dev.quorate.tables.relation.Expr;
+import dev.quorate.tables.relation.Relation;
+import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class EntityTableTest {
@@ -113,5 +125,125 @@ class EntityTableTest {
         }
 
         assertThat(people.ask("ada", new Name())).isEqualTo("Ada");
+    }
+
+    enum Stage {
+        PAID,
+        SHIPPED
+    }
+
+    record Order(
+            Stage stage,
+            Instant placed,
+            LocalDate due,
+            LocalDateTime slot,
+            UUID id,
+            Set<Stage> seen,
+            List<Double> weights) {}
+
+    private static final Entity<Order> ORDER =
+            Entity.of(
+                    "order",
+                    new Order(
+                            Stage.PAID,
+                            Instant.EPOCH,
+                            LocalDate.EPOCH,
+                            LocalDate.EPOCH.atStartOfDay(),
+                            new UUID(0, 0),
+                            Set.of(),
+                            List.of()));
+
+    @Test
+    void aConstantMustBeOneOfItsComponent() {
+        Table table =
+                EntityTable.of(
+                                ORDER,
+                                Column.string("stage"),
+                                Column.integer("placed"),
+                                Column.integer("due"),
+                                Column.integer("slot"),
+                                Column.string("id"),
+                                Column.strings("seen"))
+                        .table();
+        Relation orders = Relation.of(table);
+        Expr all =
+                column("stage")
+                        .eq(Stage.PAID)
+                        .and(
+                                column("placed")
+                                        .eq(Instant.ofEpochMilli(5).atZone(ZoneOffset.ofHours(1))))
+                        .and(
+                                column("placed")
+                                        .plus(Duration.ofMillis(1))
+                                        .gt(Instant.ofEpochMilli(5)))
+                        .and(column("due").in(List.of(LocalDate.ofEpochDay(2))))
+                        .and(column("slot").eq(LocalDate.EPOCH.atTime(0, 0, 1)))
+                        .and(column("id").eq(new UUID(0, 1)))
+                        .and(column("seen").contains(Stage.SHIPPED));
+        assertThat(
+                        all.test(orders.where(all).columns())
+                                .test(
+                                        Tuple.of(
+                                                "k",
+                                                "PAID",
+                                                5L,
+                                                2L,
+                                                1_000L,
+                                                new UUID(0, 1).toString(),
+                                                List.of("SHIPPED"))))
+                .isTrue();
+        Map.of(
+                        column("stage").ne("PAYED"), "only [PAID, SHIPPED]",
+                        column("seen").contains("paid"), "only [PAID, SHIPPED]",
+                        column("stage").eq(DayOfWeek.MONDAY), "no DayOfWeek",
+                        column("stage").gt(Stage.PAID), "use in()",
+                        column("due").lt(Instant.EPOCH), "[LocalDate]",
+                        column("slot").lt(Instant.EPOCH), "[LocalDateTime]",
+                        column("placed").lt(LocalDate.EPOCH), "[Instant]",
+                        column("seen").eq("PAID"), "contains()")
+                .forEach((condition, remedy) ->
+                        assertThatThrownBy(() -> orders.orderBy().where(condition))
+                                .isInstanceOf(InvalidInput.class)
+                                .hasMessageContaining(remedy));
+        assertThatThrownBy(() ->
+                        orders.as("o")
+                                .groupBy(List.of("o.stage"))
+                                .where(column("o.stage").eq("PAYED")))
+                .hasMessageContaining("no constant PAYED");
+        assertThatThrownBy(() ->
+                        Relation.of(Table.of("t", Column.integer("at")))
+                                .where(column("at").gt(LocalDate.EPOCH)))
+                .hasMessageContaining("unknown unit");
+    }
+
+    @Test
+    void listsComputedColumnsAndCombinedIndexesAreCheckedAtOnce() {
+        assertThatThrownBy(() -> EntityTable.of(ORDER, Column.string("seen")))
+                .hasMessageContaining("Column.strings");
+        assertThatThrownBy(() -> EntityTable.of(ORDER, Column.strings("weights")))
+                .hasMessageContaining("List of Double");
+        assertThatThrownBy(
+                        () -> EntityTable.of(ORDER).computed(Column.string("stage"), Order::stage))
+                .hasMessageContaining("a name that no component has");
+        assertThatThrownBy(() ->
+                        EntityTable.of(ORDER, Column.text("id"), Column.string("stage"))
+                                .indexedTogether("stage", "id"))
+                .hasMessageContaining("use indexed()");
+        assertThatThrownBy(() -> Table.of("written", Column.foldedText("name")))
+                .hasMessageContaining("only an EntityTable");
+    }
+
+    /// Rule X8.
+    @Test
+    void aWriteForWhichAFunctionThrowsIsRefused() {
+        EntityTable<Person> table =
+                EntityTable.of(PERSON)
+                        .computed(Column.string("initial"), one -> one.name().substring(0, 1));
+        EntityTester<Person> people = EntityTester.of(PERSON, Entities.of(PERSON).with(table));
+        assertThatThrownBy(() -> people.ask("ada", new Become(person("", 2, ""))))
+                .hasMessageContaining("its function has thrown");
+        people.ask("ada", new Become(person("Ada", 2, "")));
+        assertThatThrownBy(() -> people.ask("ada", new Become(person("", 2, ""))))
+                .hasMessageContaining("its function has thrown");
     }
 }

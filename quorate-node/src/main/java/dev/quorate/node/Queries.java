@@ -16,6 +16,7 @@ import dev.quorate.node.query.ValidatedOpen;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.Gathered;
 import dev.quorate.query.NodeOperation;
+import dev.quorate.query.Precondition;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Receipt;
@@ -181,6 +182,15 @@ public final class Queries {
         return with(changed -> changed.prefetched = QueryRequest.Named.of(operation, request));
     }
 
+    /// Opens the views of each job only on replicas that pass a check.
+    ///
+    /// @hidden
+    public <Q> Queries requiring(Precondition<?, Q> check, Q request) {
+        return ClusterFeature.VIEW_PRECONDITIONS.isIn(clusterVersion())
+                ? with(changed -> changed.precondition = QueryRequest.Named.of(check, request))
+                : this;
+    }
+
     /// Reads a view that the caller holds in one group, which has all of [#vshards].
     ///
     /// @hidden
@@ -197,6 +207,14 @@ public final class Queries {
             throw new IllegalArgumentException("a query needs at least 1 KiB of memory: " + bytes);
         }
         return with(changed -> changed.memoryBytes = bytes);
+    }
+
+    /// Lets one thread read each group, also in a compact cluster: for a query that reads few rows
+    /// of each part.
+    ///
+    /// @hidden
+    public Queries undivided() {
+        return with(changed -> changed.divides = false);
     }
 
     /// Never asks a second replica because the first one is slow.

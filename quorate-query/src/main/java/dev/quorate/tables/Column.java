@@ -12,7 +12,7 @@ import org.locationtech.jts.geom.Geometry;
 
 /// A column of a table or a result.
 ///
-/// @param size the scale of a decimal, or the dimensions of a vector
+/// @param size the scale of a decimal, the dimensions of a vector, or 1 for a list of strings
 public record Column(String name, ValueType type, int size, Search search) {
     /// The name of the first column of every table, which has its keys.
     public static final String KEY = "_key";
@@ -26,6 +26,9 @@ public record Column(String name, ValueType type, int size, Search search) {
 
     /// Longest key, and longest value of a [#string] column, in bytes of UTF-8.
     public static final int STRING_BYTES_MAX = 32_000;
+
+    /// Most elements of a list.
+    public static final int LIST_ELEMENTS_MAX = 2_048;
 
     /// Lucene adds squares as floats.
     private static final double COMPONENT_MAX = 1e16;
@@ -47,14 +50,17 @@ public record Column(String name, ValueType type, int size, Search search) {
         /// Vectors, by their negated dot product.
         DOT_PRODUCT,
         /// Shapes, by their bounding boxes.
-        BOXES
+        BOXES,
+
+        /// Text in any language, without regard to case, accents and Unicode forms.
+        FOLDED
     }
 
     public Column {
         boolean fits =
                 switch (search) {
                     case NONE -> true;
-                    case WORDS, ENGLISH -> type == ValueType.STRING;
+                    case WORDS, ENGLISH, FOLDED -> type == ValueType.STRING;
                     case EUCLIDEAN, COSINE, DOT_PRODUCT -> type == ValueType.VECTOR;
                     case BOXES -> type == ValueType.SHAPE;
                 };
@@ -100,6 +106,38 @@ public record Column(String name, ValueType type, int size, Search search) {
     /// Like [#text], with stemming and without stop words.
     public static Column englishText(String name) {
         return new Column(name, ValueType.STRING, 0, Search.ENGLISH);
+    }
+
+    /// Text for a [dev.quorate.tables.search.SearchBox]; only in tables of entities. Searches
+    /// ignore case, accents and Unicode forms, divide words at all punctuation, and find any part
+    /// of a Chinese, Japanese, Korean or Thai text.
+    public static Column foldedText(String name) {
+        return new Column(name, ValueType.STRING, 0, Search.FOLDED);
+    }
+
+    /// A list or set of short strings, such as tags; only in tables of entities.
+    public static Column strings(String name) {
+        return new Column(name, ValueType.LIST, 1, Search.NONE);
+    }
+
+    /// A list or set of integers; only in tables of entities.
+    public static Column integers(String name) {
+        return new Column(name, ValueType.LIST, 0, Search.NONE);
+    }
+
+    /// The column of a list's elements; otherwise this one.
+    ///
+    /// @hidden
+    public Column element() {
+        return type != ValueType.LIST ? this : size == 1 ? string(name) : integer(name);
+    }
+
+    /// Whether only a table of entities can have it. Releases before cluster version 7 cannot read
+    /// such a column.
+    ///
+    /// @hidden
+    public boolean needsEntities() {
+        return type == ValueType.LIST || search == Search.FOLDED;
     }
 
     /// Vectors of one length.
@@ -191,6 +229,10 @@ public record Column(String name, ValueType type, int size, Search search) {
                             InvalidInput.Problem.OUT_OF_RANGE,
                             number + " does not fit 18 digits with " + size + " after the point");
             case String text -> checkText(text);
+            case List<?> list -> {
+                InvalidInput.requireRange("elements of " + name, list.size(), 0, LIST_ELEMENTS_MAX);
+                list.forEach(element()::check);
+            }
             case float[] vector -> checkVector(vector);
             case Geometry shape -> Shapes.checkCoordinates(name, shape);
             default -> {}
@@ -243,9 +285,13 @@ public record Column(String name, ValueType type, int size, Search search) {
                     case DOUBLE -> "real";
                     case DECIMAL -> "decimal(" + size + ")";
                     case STRING ->
-                            search == Search.NONE
-                                    ? "string"
-                                    : search == Search.WORDS ? "text" : "englishText";
+                            switch (search) {
+                                case WORDS -> "text";
+                                case ENGLISH -> "englishText";
+                                case FOLDED -> "foldedText";
+                                case NONE, EUCLIDEAN, COSINE, DOT_PRODUCT, BOXES -> "string";
+                            };
+                    case LIST -> size == 1 ? "strings" : "integers";
                     case VECTOR -> "vector(" + size + ", " + search + ")";
                     case SHAPE -> search == Search.BOXES ? "shape" : type.name();
                     case BOOLEAN, BYTES, APPROXIMATION -> type.name();

@@ -21,7 +21,10 @@ public final class InvalidInput extends IllegalArgumentException {
         /// A value is beyond a limit.
         OUT_OF_RANGE,
         /// A name or key is not allowed.
-        INVALID_NAME
+        INVALID_NAME,
+
+        /// The token of a page is damaged, or of another query.
+        INVALID_TOKEN
     }
 
     private final Problem problem;

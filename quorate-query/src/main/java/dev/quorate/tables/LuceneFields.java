@@ -20,6 +20,7 @@ import org.locationtech.jts.geom.Geometry;
 public final class LuceneFields {
     private static final Analyzer STANDARD = new StandardAnalyzer();
     private static final Analyzer ENGLISH = new EnglishAnalyzer();
+    private static final Analyzer FOLDING = new FoldingAnalyzer();
 
     /// A shape with more parts gets one box for all.
     private static final int BOXES_MAX = 16;
@@ -29,7 +30,9 @@ public final class LuceneFields {
             new DelegatingAnalyzerWrapper(Analyzer.PER_FIELD_REUSE_STRATEGY) {
                 @Override
                 protected Analyzer getWrappedAnalyzer(String field) {
-                    return field.endsWith(" " + Column.Search.ENGLISH) ? ENGLISH : STANDARD;
+                    return field.endsWith(" " + Column.Search.ENGLISH)
+                            ? ENGLISH
+                            : field.endsWith(" " + Column.Search.FOLDED) ? FOLDING : STANDARD;
                 }
             };
 
@@ -52,7 +55,7 @@ public final class LuceneFields {
     public static void addSearchable(Document document, String field, Column column, Object value) {
         switch (column.search()) {
             case NONE -> {}
-            case WORDS, ENGLISH ->
+            case WORDS, ENGLISH, FOLDED ->
                     document.add(new TextField(field, (String) value, Field.Store.NO));
             case EUCLIDEAN ->
                     document.add(

@@ -11,11 +11,31 @@ public final class Row {
     private final List<Column> columns;
     private final Tuple values;
     private final @Nullable Table checkedFor;
+    private final @Nullable EntitySource source;
 
     Row(List<Column> columns, Tuple values, @Nullable Table checkedFor) {
         this.columns = columns;
         this.values = values;
         this.checkedFor = checkedFor;
+        source = null;
+    }
+
+    /// A row of a result.
+    ///
+    /// @param source of its column [EntitySource#RECORD]; null if that is not known
+    /// @hidden
+    public Row(@Nullable EntitySource source, List<Column> columns, Tuple values) {
+        this.columns = columns;
+        this.values = values;
+        this.source = source;
+        checkedFor = null;
+    }
+
+    /// The table whose stored value it has; null if that is not known.
+    ///
+    /// @hidden
+    public @Nullable EntitySource source() {
+        return source;
     }
 
     /// A row of a result; `Table.row` creates one to write.

@@ -31,6 +31,19 @@ public interface Scannable {
         return scan(table, vshards, filter, budget);
     }
 
+    /// The same for an engine whose indexes have an order.
+    ///
+    /// @hidden
+    default Cursor scan(
+            Table table,
+            VShardSet vshards,
+            ScanFilter filter,
+            List<ColumnRanges> ranges,
+            FirstRows first,
+            Budget budget) {
+        return scan(table, vshards, filter, ranges, budget);
+    }
+
     /// Whether all rows of a table, in any vShard, follow its [Table#layout]. If not, queries ask
     /// all vShards, and joins move rows.
     ///

@@ -1,7 +1,9 @@
 package dev.quorate.tables;
 
+import dev.quorate.node.Queries;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +31,7 @@ public record Table(String name, List<Column> columns, String placement) {
     private static final int DECLARATION_BYTES_MAX = 32_000;
 
     public Table {
-        columns = List.copyOf(columns);
+        columns = columns instanceof EntityColumns ? columns : List.copyOf(columns);
     }
 
     /// Declares a table.
@@ -46,6 +48,47 @@ public record Table(String name, List<Column> columns, String placement) {
 
     /// Checks that rows of this table can be stored.
     public void requireStorable() {
+        requireValid();
+        for (Column column : columns) {
+            if (column.needsEntities()) {
+                throw new InvalidInput(
+                        InvalidInput.Problem.WRONG_TYPE,
+                        column.describe(),
+                        "only an EntityTable can have such a column");
+            }
+        }
+    }
+
+    /// The same table, as one of entities.
+    ///
+    /// @hidden
+    public Table from(EntitySource source) {
+        return new Table(name, new EntityColumns(columns, source), placement);
+    }
+
+    /// Null unless this is a table of entities, on the node that has declared it.
+    ///
+    /// @hidden
+    public @Nullable EntitySource source() {
+        return columns instanceof EntityColumns known ? known.source : null;
+    }
+
+    /// Refuses a query of columns that some node of the cluster cannot read.
+    ///
+    /// @hidden
+    public void requireSupported(Queries queries) {
+        columns.stream()
+                .filter(Column::needsEntities)
+                .forEach(one ->
+                        queries.requireVersion(
+                                ClusterFeature.SEARCH_BOXES.since(),
+                                "the column " + one.describe()));
+    }
+
+    /// Checks the names and types of the columns.
+    ///
+    /// @hidden
+    public void requireValid() {
         requireName(name);
         InvalidInput.requireRange(
                 "bytes of the columns' names",
@@ -123,7 +166,9 @@ public record Table(String name, List<Column> columns, String placement) {
 
     /// The same table with only these columns, in this order.
     public Table only(Collection<String> names) {
-        return new Table(name, names.stream().map(this::column).toList(), placement);
+        Table part = new Table(name, names.stream().map(this::column).toList(), placement);
+        EntitySource source = source();
+        return source == null ? part : part.from(source);
     }
 
     /// A row to write.

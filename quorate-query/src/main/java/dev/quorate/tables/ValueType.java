@@ -25,7 +25,10 @@ public enum ValueType {
     /// A [Geometry] in degrees of longitude and latitude.
     SHAPE(Geometry.class),
     /// An [Approximation]; only in results.
-    APPROXIMATION(Approximation.class);
+    APPROXIMATION(Approximation.class),
+
+    /// A [List] of strings or of integers; only in tables of entities.
+    LIST(List.class);
 
     static final List<ValueType> ALL = List.of(values());
 
@@ -49,8 +52,7 @@ public enum ValueType {
                 "value",
                 "a "
                         + value.getClass().getSimpleName()
-                        + " is of no column type; store dates and times as numbers, and compare"
-                        + " those of entities with toEpochMilli(), toMillis() or toEpochDay()");
+                        + " is of no column type; store dates and times as numbers");
     }
 
     boolean isInstance(Object value) {
@@ -64,6 +66,6 @@ public enum ValueType {
 
     /// Whether values can be sorted, grouped and joined.
     public boolean isOrdered() {
-        return this != VECTOR && this != SHAPE && this != APPROXIMATION;
+        return this != VECTOR && this != SHAPE && this != APPROXIMATION && this != LIST;
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.tables;
 
+import dev.quorate.entity.EntityLimits;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -9,8 +10,16 @@ import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.nio.FloatBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.io.ParseException;
@@ -32,6 +41,32 @@ public final class Values {
             case byte[] bytes -> Bytes.copyOf(bytes);
             default -> value;
         };
+    }
+
+    /// Like [#widen], also for the components of entities: times become milliseconds since the
+    /// epoch, dates days, and constants their names. A local time counts as if it were in UTC.
+    ///
+    /// @throws InvalidInput if a time does not fit
+    /// @hidden
+    public static Object ofComponent(String subject, Object component) {
+        try {
+            return switch (component) {
+                case Instant time -> time.toEpochMilli();
+                case OffsetDateTime time -> time.toInstant().toEpochMilli();
+                case ZonedDateTime time -> time.toInstant().toEpochMilli();
+                case LocalDateTime time -> time.toInstant(ZoneOffset.UTC).toEpochMilli();
+                case Duration span -> span.toMillis();
+                case LocalDate date -> date.toEpochDay();
+                case Enum<?> constant -> constant.name();
+                case UUID id -> id.toString();
+                default -> widen(component);
+            };
+        } catch (ArithmeticException _) {
+            throw new InvalidInput(
+                    InvalidInput.Problem.OUT_OF_RANGE,
+                    subject,
+                    component + " does not fit 64 bits of milliseconds");
+        }
     }
 
     /// Appends a value with its type.
@@ -57,6 +92,7 @@ public final class Values {
                 ByteBuffer.wrap(floats).asFloatBuffer().put(vector);
                 yield out.bytes(Bytes.wrap(floats));
             }
+            case List<?> list -> out.bytes(encode(list::get, list.size()));
             case Geometry shape -> out.bytes(Bytes.wrap(new WKBWriter().write(shape)));
             default -> {
                 Approximation result = (Approximation) value;
@@ -102,6 +138,7 @@ public final class Values {
                 yield vector;
             }
             case SHAPE -> readShape(in.bytes());
+            case LIST -> readList(new BytesReader(in.bytes()));
             case APPROXIMATION -> {
                 BytesReader result = new BytesReader(in.bytes());
                 Bytes sketch = result.bytes();
@@ -112,6 +149,40 @@ public final class Values {
                 };
             }
         };
+    }
+
+    private static List<Object> readList(BytesReader in) {
+        List<Object> elements = new ArrayList<>();
+        while (in.hasMore()) {
+            elements.add(
+                    in.choice(ValueType.ALL) == ValueType.LONG ? (Object) in.i64() : in.text());
+        }
+        return List.copyOf(elements);
+    }
+
+    /// Reads a value that an untrusted client may have written.
+    ///
+    /// @param type an ordered one
+    /// @throws MalformedBytes if it is neither null nor of this type
+    /// @hidden
+    public static @Nullable Object read(Bytes encoded, ValueType type) {
+        if (new BytesReader(encoded).u8() != NULL
+                && new BytesReader(encoded).choice(ValueType.ALL) != type) {
+            throw new MalformedBytes("a value that is not of type " + type);
+        }
+        Object value = read(new BytesReader(encoded));
+        if (value instanceof BigDecimal number && isTooLong(number)) {
+            throw new MalformedBytes("a number with too many digits");
+        }
+        return value;
+    }
+
+    /// Whether arithmetic on a number would take too long.
+    ///
+    /// @hidden
+    public static boolean isTooLong(BigDecimal number) {
+        return Math.max(number.precision(), Math.abs((long) number.scale()))
+                > EntityLimits.NUMBER_DIGITS;
     }
 
     private static Geometry readShape(Bytes encoded) {
@@ -200,6 +271,8 @@ public final class Values {
             case String text -> 2 * OBJECT_BYTES + 2L * text.length();
             case Bytes bytes -> 2 * OBJECT_BYTES + bytes.length();
             case BigDecimal _ -> 4 * OBJECT_BYTES;
+            case List<?> list ->
+                    2 * OBJECT_BYTES + list.stream().mapToLong(Values::memoryBytes).sum();
             case float[] vector -> OBJECT_BYTES + (long) Float.BYTES * vector.length;
             case Geometry shape -> 2 * OBJECT_BYTES * (2L + shape.getNumPoints());
             case Approximation result -> 3 * OBJECT_BYTES + result.sketch().length();

@@ -49,6 +49,17 @@ final class CodeIdentity {
                 .sum();
     }
 
+    /// The hash of the class that has the code of a function. That of a lambda is in the class that
+    /// declares it, or in another one of the same source file.
+    static long ofFunction(Object function) {
+        return Stream.concat(
+                        Stream.of(function.getClass()),
+                        Stream.of(function.getClass().getNestHost().getNestMembers()))
+                .distinct()
+                .mapToLong(one -> Hash64.of(Bytes.wrap(TypeGraph.classFileOf(one))))
+                .sum();
+    }
+
     /// The hash of the JVM's version and of all its class files and jars.
     static String ofProgram() {
         return OfJvm.PROGRAM;

@@ -4,15 +4,21 @@ import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.Shapes;
 import dev.quorate.tables.ValueType;
+import dev.quorate.tables.Values;
 import java.lang.invoke.MethodType;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /// Turns components of stored values into the values of columns.
 final class ColumnValues {
@@ -24,14 +30,22 @@ final class ColumnValues {
                     OffsetDateTime.class,
                     ZonedDateTime.class,
                     Duration.class,
-                    LocalDate.class);
+                    LocalDate.class,
+                    LocalDateTime.class);
 
     private static final int SHAPE_DEPTH_MAX = 32;
 
     private ColumnValues() {}
 
-    /// Whether a column can hold the components of a class.
-    static boolean fits(ValueType column, Class<?> type) {
+    /// Whether a column can hold the components of a path.
+    static boolean fits(Column column, ComponentPath path) {
+        boolean isList = column.type() == ValueType.LIST;
+        return path.types().stream()
+                        .allMatch(one -> Collection.class.isAssignableFrom(one) == isList)
+                && path.shown().stream().allMatch(one -> fits(column.element().type(), one));
+    }
+
+    private static boolean fits(ValueType column, Class<?> type) {
         return switch (column) {
             case LONG -> INTEGERS.contains(type) || TIMES.contains(type);
             case DOUBLE -> INTEGERS.contains(type) || type == Double.class || type == Float.class;
@@ -41,51 +55,49 @@ final class ColumnValues {
             case BYTES -> type == byte[].class;
             case VECTOR -> type == float[].class || type == double[].class;
             case SHAPE -> type == String.class;
-            case APPROXIMATION -> false;
+            case APPROXIMATION, LIST -> false;
         };
     }
 
     /// The classes that fit, for errors.
-    static String fitting(ValueType column) {
-        return switch (column) {
+    static String fitting(Column column) {
+        return switch (column.type()) {
             case LONG ->
-                    "an integer, Instant, OffsetDateTime, ZonedDateTime, Duration or LocalDate";
+                    "an integer, Instant, OffsetDateTime, ZonedDateTime, LocalDateTime, LocalDate"
+                            + " or Duration";
             case DOUBLE -> "a double, float or integer";
             case DECIMAL -> "a BigDecimal or integer";
-            case STRING -> "a String, UUID or enum";
+            case STRING -> "a String, UUID or enum; for a list, use Column.strings";
             case BOOLEAN -> "a boolean";
             case BYTES -> "a byte[]";
             case VECTOR -> "a float[] or double[]";
             case SHAPE -> "a String in well-known text, such as POINT (10.7 59.9)";
             case APPROXIMATION -> "nothing";
+            case LIST ->
+                    "a List or Set in which each element is "
+                            + fitting(column.element()).replaceFirst(";.*", "");
         };
     }
 
-    /// The value of a column. Times become milliseconds since the epoch, and dates days.
+    /// The value of a column; see [Values#ofComponent].
     ///
     /// @throws InvalidInput if it does not fit
     static Object of(Column column, Object component) {
-        try {
-            return column.accept(
-                    switch (component) {
-                        case String text when column.type() == ValueType.SHAPE ->
-                                shapeOf(column, text);
-                        case Instant time -> time.toEpochMilli();
-                        case OffsetDateTime time -> time.toInstant().toEpochMilli();
-                        case ZonedDateTime time -> time.toInstant().toEpochMilli();
-                        case Duration span -> span.toMillis();
-                        case LocalDate date -> date.toEpochDay();
-                        case Enum<?> constant -> constant.name();
-                        case UUID id -> id.toString();
-                        case double[] vector -> floats(vector);
-                        default -> component;
-                    });
-        } catch (ArithmeticException _) {
-            throw new InvalidInput(
-                    InvalidInput.Problem.OUT_OF_RANGE,
-                    column.name(),
-                    component + " does not fit 64 bits of milliseconds");
-        }
+        return column.accept(
+                switch (component) {
+                    case String text when column.type() == ValueType.SHAPE -> shapeOf(column, text);
+                    case double[] vector -> floats(vector);
+                    case Collection<?> all when column.type() == ValueType.LIST ->
+                            listOf(column, all);
+                    default -> Values.ofComponent(column.name(), component);
+                });
+    }
+
+    /// A set is sorted, since the order of a hash set differs from JVM to JVM.
+    private static List<Object> listOf(Column column, Collection<?> all) {
+        Stream<Object> elements =
+                all.stream().filter(Objects::nonNull).map(one -> of(column.element(), one));
+        return (all instanceof Set ? elements.sorted(Values::compare) : elements).toList();
     }
 
     /// Parsing recurses, so without a limit the result would depend on the thread's stack.

@@ -9,7 +9,10 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param steps for each part of the name, the accessor in each class that has it
 /// @param types of the component; several for the records of a sealed interface
-record ComponentPath(List<Map<Class<?>, Method>> steps, Set<Class<?>> types) {
+record ComponentPath(List<Map<Class<?>, Method>> steps, Set<Class<?>> types, Set<Class<?>> shown)
+        implements ColumnContent {
     /// Names a value that has no components.
     private static final String WHOLE = "value";
 
@@ -36,7 +40,7 @@ record ComponentPath(List<Map<Class<?>, Method>> steps, Set<Class<?>> types) {
         Set<Class<?>> types = Set.of(root);
         if (name.equals(WHOLE)
                 && variantsOf(root).noneMatch(one -> accessorsOf(one).containsKey(WHOLE))) {
-            return new ComponentPath(steps, Set.of(boxed(root)));
+            return new ComponentPath(steps, Set.of(boxed(root)), Set.of(boxed(root)));
         }
         for (String part : name.split("\\.", -1)) {
             Map<Class<?>, Method> step = new LinkedHashMap<>();
@@ -68,7 +72,28 @@ record ComponentPath(List<Map<Class<?>, Method>> steps, Set<Class<?>> types) {
             steps.add(step);
             types = step.values().stream().map(ComponentPath::typeOf).collect(Collectors.toSet());
         }
-        return new ComponentPath(steps, types);
+        return new ComponentPath(
+                steps,
+                types,
+                steps.getLast().values().stream()
+                        .map(ComponentPath::shownBy)
+                        .collect(Collectors.toSet()));
+    }
+
+    static boolean exists(Class<?> root, String name) {
+        return variantsOf(root).anyMatch(one -> accessorsOf(one).containsKey(name));
+    }
+
+    private static Class<?> shownBy(Method accessor) {
+        if (!Collection.class.isAssignableFrom(accessor.getReturnType())
+                || !(accessor.getGenericReturnType() instanceof ParameterizedType generic)) {
+            return typeOf(accessor);
+        }
+        Type element = generic.getActualTypeArguments()[0];
+        return (element instanceof WildcardType bounded ? bounded.getUpperBounds()[0] : element)
+                        instanceof Class<?> plain
+                ? plain
+                : Object.class;
     }
 
     static String namesOf(Set<Class<?>> types) {
@@ -134,7 +159,8 @@ record ComponentPath(List<Map<Class<?>, Method>> steps, Set<Class<?>> types) {
     }
 
     /// The component; null if it is null, empty, or missing in this variant.
-    @Nullable Object in(Object root) {
+    @Override
+    public @Nullable Object in(Object root) {
         Object value = root;
         for (Map<Class<?>, Method> step : steps) {
             Method accessor = step.get(value.getClass());

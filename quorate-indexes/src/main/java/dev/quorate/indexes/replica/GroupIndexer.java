@@ -7,6 +7,7 @@ import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.apache.lucene.store.LockObtainFailedException;
@@ -29,6 +30,48 @@ final class GroupIndexer {
         REBUILD
     }
 
+    /// Where its steps stand. One runs at a time.
+    private enum Phase {
+        /// The group's former indexer may still use the files.
+        NEW,
+        IDLE,
+        SCHEDULED,
+        STEPPING,
+
+        /// Something has arrived during the step, so another one follows.
+        STEPPING_AND_WOKEN,
+        ENDED
+    }
+
+    /// How far it is with the last rows that it has got.
+    private enum Progress {
+        REACHED,
+        BEHIND,
+
+        /// The rows are those of a check, and may be old.
+        BEHIND_OLD_ROWS,
+        REACHED_OLD_ROWS;
+
+        boolean isBehind() {
+            return this == BEHIND || this == BEHIND_OLD_ROWS;
+        }
+
+        Progress reached() {
+            return this == BEHIND_OLD_ROWS || this == REACHED_OLD_ROWS ? REACHED_OLD_ROWS : REACHED;
+        }
+    }
+
+    /// What its files can do.
+    private enum Service {
+        SERVING,
+
+        /// An index that has served before is being compared, and does not serve until then.
+        OUTDATED,
+
+        /// A step has failed, and none has succeeded since.
+        STOPPED
+    }
+
     /// Completes when the files are closed.
     final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -44,23 +87,19 @@ final class GroupIndexer {
     private volatile long committedPosition;
     private volatile long bytes;
     private volatile int share = 1;
-    private volatile boolean isOutdated;
+    private volatile Map<String, String> unfitByIndex = Map.of();
 
     // guarded by this
     private @Nullable MarkedRows offered;
     private @Nullable PinnedIndex published;
     private Repair repair = Repair.NONE;
-    private boolean isScheduled = true;
-    private boolean isWanted;
-    private boolean isBusy;
+    private Phase phase = Phase.NEW;
+    private Progress progress = Progress.REACHED;
+    private Service service = Service.SERVING;
     private boolean isCommitPlanned;
     private boolean isClosed;
-    private boolean isStepping;
-    private boolean hasStarted;
-    private boolean hasOldRows;
     private String failure = "";
     private long failedNanos;
-    private boolean isStopped;
 
     // only in steps
     private @Nullable OpenIndex open;
@@ -86,7 +125,7 @@ final class GroupIndexer {
     /// Begins, once the group's former indexer has ended.
     void start() {
         synchronized (this) {
-            hasStarted = true;
+            phase = Phase.SCHEDULED;
         }
         environment.schedule(0, this::run);
     }
@@ -97,21 +136,20 @@ final class GroupIndexer {
             offered.frozen().close();
         }
         offered = rows;
-        isBusy = true;
-        hasOldRows = false;
+        progress = Progress.BEHIND;
         wake();
     }
 
     /// Whether it has not reached the last rows that it has got.
     synchronized boolean isBusy() {
-        return isBusy;
+        return progress.isBehind();
     }
 
     /// Whether a repair needs the newest rows.
     synchronized boolean needsRows() {
-        return !isBusy
-                && (isStopped
-                        || hasOldRows
+        return !progress.isBehind()
+                && (service == Service.STOPPED
+                        || progress == Progress.REACHED_OLD_ROWS
                         || repair != Repair.NONE
                         || (published != null && !published.files().damage().isEmpty()));
     }
@@ -123,11 +161,11 @@ final class GroupIndexer {
         failed(cause);
         repair = repair == Repair.REBUILD ? repair : kind;
         publish(null);
-        if (isBusy || isClosed) {
+        if (progress.isBehind() || isClosed) {
             rows.frozen().close();
         } else {
             offer(rows);
-            hasOldRows = true;
+            progress = Progress.BEHIND_OLD_ROWS;
         }
     }
 
@@ -159,12 +197,19 @@ final class GroupIndexer {
 
     /// Why it is stopped, or was repaired lately; empty otherwise.
     synchronized String failure() {
-        return isStopped || environment.nanos() - failedNanos < REPORTED_NANOS ? failure : "";
+        return service == Service.STOPPED || environment.nanos() - failedNanos < REPORTED_NANOS
+                ? failure
+                : "";
     }
 
     /// Whether an index that has served before is being compared, and does not serve until then.
     synchronized boolean isOutdated() {
-        return isOutdated && !isStopped;
+        return service == Service.OUTDATED;
+    }
+
+    /// See [OpenIndex#unfit].
+    Map<String, String> unfit() {
+        return unfitByIndex;
     }
 
     long bytes() {
@@ -188,17 +233,20 @@ final class GroupIndexer {
     }
 
     private synchronized void wake() {
-        isWanted = true;
-        if (!isScheduled) {
-            isScheduled = true;
-            environment.schedule(0, this::run);
+        switch (phase) {
+            case IDLE -> {
+                phase = Phase.SCHEDULED;
+                environment.schedule(0, this::run);
+            }
+            case STEPPING -> phase = Phase.STEPPING_AND_WOKEN;
+            case NEW, SCHEDULED, STEPPING_AND_WOKEN, ENDED -> {}
         }
     }
 
     /// Ends it soon, also during a backoff.
     synchronized void close() {
         isClosed = true;
-        if (hasStarted) {
+        if (phase != Phase.NEW) {
             environment.schedule(0, this::run);
         }
     }
@@ -206,11 +254,10 @@ final class GroupIndexer {
     private void run() {
         Repair due;
         synchronized (this) {
-            if (isStepping || ended.isDone()) {
+            if (phase != Phase.IDLE && phase != Phase.SCHEDULED) {
                 return;
             }
-            isStepping = true;
-            isWanted = false;
+            phase = Phase.STEPPING;
             due = repair;
             repair = Repair.NONE;
             if (offered != null) {
@@ -222,14 +269,17 @@ final class GroupIndexer {
         long pauseNanos = isClosed() ? -1 : attempt(due);
         synchronized (this) {
             if (!isClosed) {
-                isStepping = false;
-                isBusy = offered != null || current != null;
-                isScheduled = pauseNanos >= 0 || isWanted;
-                if (isScheduled) {
+                progress = offered == null && current == null ? progress.reached() : progress;
+                phase =
+                        pauseNanos >= 0 || phase == Phase.STEPPING_AND_WOKEN
+                                ? Phase.SCHEDULED
+                                : Phase.IDLE;
+                if (phase == Phase.SCHEDULED) {
                     environment.schedule(Math.max(0, pauseNanos), this::run);
                 }
                 return;
             }
+            phase = Phase.ENDED;
             if (offered != null) {
                 offered.frozen().close();
                 offered = null;
@@ -264,14 +314,7 @@ final class GroupIndexer {
     private long attempt(Repair due) {
         boolean isOpening = open == null;
         try {
-            long pauseNanos = step(due);
-            synchronized (this) {
-                if (isStopped && open != null && !isDiskLow.getAsBoolean()) {
-                    isStopped = false;
-                    retryNanos = 0;
-                }
-            }
-            return pauseNanos;
+            return step(due);
         } catch (GoneBack _) {
             release();
             return -1; // the machine is being opened again
@@ -285,7 +328,7 @@ final class GroupIndexer {
                         thrown instanceof QueryFailure
                                 ? String.valueOf(thrown.getMessage())
                                 : thrown.toString());
-                isStopped = true;
+                service = Service.STOPPED;
                 repair = isDamaged ? Repair.REBUILD : due.compareTo(repair) > 0 ? due : repair;
             }
             long pauseNanos = retryNanos;
@@ -311,7 +354,7 @@ final class GroupIndexer {
         OpenIndex index = open;
         if (index == null) {
             synchronized (this) {
-                isStopped = true;
+                service = Service.STOPPED;
             }
             return -1;
         }
@@ -323,7 +366,6 @@ final class GroupIndexer {
         if (current != null && !isPaused && index.step(current, share)) {
             release();
         }
-        isOutdated = index.isOutdated() && !isPaused;
         String repaired = index.takeRepair();
         if (!repaired.isEmpty()) {
             failed(repaired);
@@ -333,7 +375,12 @@ final class GroupIndexer {
             commitWhenDue(index);
         }
         bytes = index.bytes();
+        unfitByIndex = index.unfit();
         synchronized (this) {
+            if (service != Service.STOPPED || !isDiskLow.getAsBoolean()) {
+                service = index.isOutdated() && !isPaused ? Service.OUTDATED : Service.SERVING;
+                retryNanos = 0;
+            }
             publish(
                     repair == Repair.NONE
                             ? new PinnedIndex(index.reader(), index.state(), index.files, sets)

@@ -5,6 +5,7 @@ import dev.quorate.entities.machine.TableHost;
 import dev.quorate.entity.wire.TableReport;
 import dev.quorate.node.call.HandlerContext;
 import dev.quorate.query.QueryFunction;
+import dev.quorate.tables.Table;
 import dev.quorate.tables.store.Tables;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The tables of entities on one node. Thread-safe.
 public final class HostedTables implements TableHost {
+
     final Map<String, TableDefinition> tables = new TreeMap<>();
     final List<ColumnIndex> indexes = new ArrayList<>();
 
@@ -48,11 +50,17 @@ public final class HostedTables implements TableHost {
                         "there are two tables " + name + ": declare one with all columns");
             }
             byType.computeIfAbsent(table.type().name(), _ -> new ArrayList<>()).add(name);
-            table.indexed().forEach(column -> indexes.add(new ColumnIndex(table, column)));
+            indexes.addAll(ColumnIndex.of(table));
             if (table.collection() != null) {
                 collections.add(name);
             }
         }
+    }
+
+    List<ColumnIndex> indexesOf(Table asked) {
+        return indexes.stream()
+                .filter(one -> one.table().declared().name().equals(asked.name()))
+                .toList();
     }
 
     List<String> tablesOf(String type) {
@@ -177,6 +185,7 @@ public final class HostedTables implements TableHost {
             GroupIndexer indexer = replica.indexer();
             if (indexer != null) {
                 bytes += indexer.bytes();
+                indexer.unfit().forEach(unfit::putIfAbsent);
                 isOutdated |= indexer.isOutdated();
                 failures.add(indexer.failure());
             }
@@ -185,7 +194,7 @@ public final class HostedTables implements TableHost {
                 List.copyOf(progress.values()),
                 bytes,
                 failures.stream().filter(one -> !one.isEmpty()).limit(3).toList(),
-                List.copyOf(unfit.values()),
+                unfit.values().stream().distinct().toList(),
                 isOutdated);
     }
 

@@ -13,11 +13,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.NumericDocValues;
 import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.index.Term;
 import org.apache.lucene.index.Terms;
 import org.apache.lucene.index.TermsEnum;
 import org.apache.lucene.search.DocIdSetIterator;
@@ -52,11 +55,38 @@ final class IndexDocuments {
         }
     }
 
-    /// Whether a document, which may be null, is right for a value, which may be null.
-    static boolean agree(@Nullable Found found, @Nullable Object value) throws IOException {
-        return found == null
-                ? value == null
-                : value != null && found.hash() == ColumnIndex.hashOf(value);
+    /// Whether a document, which may be null, is right for an entry, which may be null.
+    static boolean agree(@Nullable Found found, ColumnIndex.@Nullable Entry entry)
+            throws IOException {
+        return found == null ? entry == null : entry != null && found.hash() == entry.hash();
+    }
+
+    /// Describes a value that does not fit its column; empty if the index has none.
+    ///
+    /// @param outdated the keys whose documents do not count
+    static String firstUnfit(IndexReader reader, ColumnIndex index, Set<String> outdated)
+            throws IOException {
+        for (LeafReaderContext context : reader.leaves()) {
+            LeafReader segment = context.reader();
+            PostingsEnum documents =
+                    segment.postings(new Term(ColumnIndex.UNFIT, index.field()), PostingsEnum.NONE);
+            if (documents == null) {
+                continue;
+            }
+            BinaryDocValues keys = DocValues.getBinary(segment, ColumnIndex.KEY);
+            BinaryDocValues texts = DocValues.getBinary(segment, ColumnIndex.UNFIT);
+            Bits live = segment.getLiveDocs();
+            while (documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
+                int document = documents.docID();
+                if ((live == null || live.get(document))
+                        && keys.advanceExact(document)
+                        && !outdated.contains(keys.binaryValue().utf8ToString())
+                        && texts.advanceExact(document)) {
+                    return texts.binaryValue().utf8ToString();
+                }
+            }
+        }
+        return "";
     }
 
     /// Null for none.
@@ -143,8 +173,8 @@ final class IndexDocuments {
     interface Difference {
         /// One key.
         ///
-        /// @param value null if it should have no document
-        void found(String key, @Nullable Object value) throws IOException;
+        /// @param entry null if it should have no document
+        void found(String key, ColumnIndex.@Nullable Entry entry) throws IOException;
     }
 
     /// Compares an index with a page of its rows. That builds, repairs and checks it.
@@ -158,23 +188,23 @@ final class IndexDocuments {
             StoredRow.Unfit unfit,
             Difference differences)
             throws IOException {
-        Map<String, @Nullable Object> values = new LinkedHashMap<>();
+        Map<String, ColumnIndex.@Nullable Entry> values = new LinkedHashMap<>();
         Set<String> right = new HashSet<>();
-        page.rows().forEach(row -> values.put(row.key, row.get(index.column(), unfit)));
+        page.rows().forEach(row -> values.put(row.key, index.entryOf(row, unfit)));
         visit(
                 index,
                 vshard,
                 after,
                 page.last(),
                 (key, found) -> {
-                    Object value = values.get(key);
+                    ColumnIndex.Entry value = values.get(key);
                     if (value == null) {
                         differences.found(key, null);
                     } else if (agree(found, value)) {
                         right.add(key);
                     }
                 });
-        for (Map.Entry<String, @Nullable Object> row : values.entrySet()) {
+        for (Map.Entry<String, ColumnIndex.@Nullable Entry> row : values.entrySet()) {
             if (row.getValue() != null && !right.contains(row.getKey())) {
                 differences.found(row.getKey(), row.getValue());
             }

@@ -2,199 +2,125 @@ package dev.quorate.indexes.replica;
 
 import dev.quorate.query.Budget;
 import dev.quorate.tables.ColumnRanges;
+import dev.quorate.tables.FirstRows;
 import dev.quorate.tables.Table;
+import dev.quorate.tables.Values;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.apache.lucene.index.BinaryDocValues;
-import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.IndexReader;
-import org.apache.lucene.index.LeafReaderContext;
-import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.Term;
-import org.apache.lucene.index.Terms;
-import org.apache.lucene.index.TermsEnum;
-import org.apache.lucene.search.DocIdSetIterator;
-import org.apache.lucene.util.Bits;
-import org.apache.lucene.util.BytesRef;
-import org.apache.lucene.util.DocIdSetBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that may have a value in some ranges, from one index.
+/// The keys that a query may need, from the index that serves it best.
 ///
 /// @param vshards those for which it is complete
 /// @param changed see [IndexedView#changedIn]
-record IndexLookup(
-        ColumnIndex index,
-        List<ColumnRanges.Range> ranges,
-        IndexReader reader,
-        VShardSet vshards,
-        Set<String> changed) {
+record IndexLookup(IndexPlan plan, IndexedView view, VShardSet vshards, Set<String> changed) {
     /// With more hits than this, and than half of its table, a scan is faster.
-    private static final int HITS_MIN = 1_024;
+    static final int HITS_MIN = 1_024;
 
-    private interface TermVisitor {
-        boolean term(TermsEnum term) throws IOException;
-    }
-
-    /// The lookup with the fewest hits; null if a scan is needed, or faster.
+    /// Null if a scan is needed, or faster.
     ///
-    /// @param asked the table to which the ranges refer
+    /// @param asked the table to which the conditions and the order refer
     static @Nullable IndexLookup best(
             IndexedView view,
-            TableDefinition table,
+            List<ColumnIndex> indexes,
             Table asked,
             List<ColumnRanges> conditions,
+            FirstRows first,
             VShardSet mask,
             Budget budget)
             throws IOException {
-        IndexLookup best = null;
-        long fewest = Long.MAX_VALUE;
-        // equality first, so that the count of a wide range ends early
-        for (ColumnRanges condition :
-                conditions.stream()
-                        .sorted(
-                                Comparator.comparing(one ->
-                                        !one.ranges().stream()
-                                                .allMatch(range ->
-                                                        Objects.equals(
-                                                                range.least(), range.most()))))
-                        .toList()) {
-            ColumnIndex index = new ColumnIndex(table, asked.columns().get(condition.column()));
-            VShardSet ready =
-                    table.indexed().contains(index.column()) && index.isOrdered()
-                            ? view.readyIn(index, mask)
-                            : VShardSet.NONE;
-            Set<String> changed = ready.isEmpty() ? null : view.changedIn(index);
-            if (changed != null) {
-                IndexReader reader = view.pinned.reader();
-                IndexLookup lookup =
-                        new IndexLookup(index, condition.ranges(), reader, ready, changed);
-                long max =
-                        Math.min(
-                                fewest - 1,
-                                Math.max(
-                                        HITS_MIN,
-                                        reader.docFreq(new Term(ColumnIndex.INDEX, index.field()))
-                                                / 2));
-                long hits = lookup.count(max, budget);
-                if (hits <= max) {
-                    best = lookup;
-                    fewest = hits;
+        List<IndexLookup> useful = new ArrayList<>();
+        for (ColumnIndex index : indexes) {
+            IndexPlan plan =
+                    index.isOrdered() ? new IndexPlan(index, asked, conditions, first) : null;
+            if (plan != null && (!plan.used.isEmpty() || plan.orderedKeys() > 0)) {
+                VShardSet ready = view.readyIn(index, mask);
+                Set<String> changed = ready.isEmpty() ? null : view.changedIn(index);
+                if (changed != null) {
+                    useful.add(new IndexLookup(plan, view, ready, changed));
                 }
             }
         }
-        return best;
-    }
-
-    private long count(long max, Budget budget) throws IOException {
-        long[] hits = {0};
-        for (LeafReaderContext segment : reader.leaves()) {
-            visit(segment, budget, term -> (hits[0] += term.docFreq()) <= max);
+        useful.sort(
+                Comparator.comparingInt((IndexLookup one) -> one.vshards.size())
+                        .thenComparingInt(one -> one.plan.used.size())
+                        .thenComparingInt(one -> one.plan.orderedKeys())
+                        .reversed());
+        IndexLookup ordered =
+                useful.stream().filter(one -> one.plan.orderedKeys() > 0).findFirst().orElse(null);
+        useful.removeIf(one ->
+                ordered == null
+                        ? one.plan.used.isEmpty()
+                        : ordered.plan.used.containsAll(one.plan.used));
+        if (useful.isEmpty()) {
+            return ordered;
         }
-        return hits[0];
+        long rows =
+                view.pinned
+                        .reader()
+                        .docFreq(new Term(ColumnIndex.INDEX, useful.getFirst().plan.index.field()));
+        // if h rows pass the other condition, the order finds its rows among about limit * rows / h
+        long hitsMax =
+                ordered == null
+                        ? Math.max(HITS_MIN, rows / 2)
+                        : (long) Math.sqrt((double) first.limit() * (double) rows);
+        IndexLookup fewest = withFewestHits(useful, view.pinned.reader(), hitsMax, budget);
+        return fewest == null ? ordered : fewest;
     }
 
-    private void visit(LeafReaderContext segment, Budget budget, TermVisitor visitor)
+    /// Counts in turns, so a wide range costs no more than the narrowest one. Null if all have
+    /// more.
+    private static @Nullable IndexLookup withFewestHits(
+            List<IndexLookup> all, IndexReader reader, long hitsMax, Budget budget)
             throws IOException {
-        TermsEnum terms = Terms.getTerms(segment.reader(), index.field()).iterator();
-        int visited = 0;
-        for (ColumnRanges.Range range : ranges) {
-            BytesRef most = range.most() == null ? null : ColumnIndex.termOf(range.most());
-            BytesRef term =
-                    terms.seekCeil(
-                                            range.least() == null
-                                                    ? new BytesRef()
-                                                    : ColumnIndex.termOf(range.least()))
-                                    == TermsEnum.SeekStatus.END
-                            ? null
-                            : terms.term();
-            for (;
-                    term != null && (most == null || term.compareTo(most) <= 0);
-                    term = terms.next()) {
-                if (++visited % HITS_MIN == 0) {
-                    budget.check();
-                }
-                if (!visitor.term(terms)) {
-                    return;
+        List<PlannedTerms> walks = new ArrayList<>();
+        for (IndexLookup one : all) {
+            walks.add(new PlannedTerms(one.plan, reader, budget));
+        }
+        for (long hits = 0; hits <= hitsMax; hits++) {
+            for (int i = 0; i < walks.size(); i++) {
+                if (walks.get(i).next() == null) {
+                    return all.get(i);
                 }
             }
         }
+        return null;
     }
 
-    /// Each key once: the changed ones, and the hits among the others.
-    Iterator<String> keys(Budget budget) {
+    /// Gives each key once, and then null: the changed ones, and the hits among the others. It ends
+    /// early if the query has its first rows by then.
+    Supplier<@Nullable String> keys(Budget budget) throws IOException {
+        view.reportUnfit(plan.index, budget);
         Iterator<String> first = changed.iterator();
-        Iterator<LeafReaderContext> segments = reader.leaves().iterator();
-        return Stream.generate(
-                        new Supplier<Optional<String>>() {
-                            private @Nullable Hits hits;
-
-                            @Override
-                            public Optional<String> get() {
-                                if (first.hasNext()) {
-                                    return Optional.of(first.next());
-                                }
-                                try {
-                                    String key = hits == null ? null : hits.next();
-                                    while (key == null && segments.hasNext()) {
-                                        hits = new Hits(segments.next(), budget);
-                                        key = hits.next();
-                                    }
-                                    return Optional.ofNullable(key);
-                                } catch (IOException failure) {
-                                    throw new UncheckedIOException(failure);
-                                }
-                            }
-                        })
-                .takeWhile(Optional::isPresent)
-                .map(Optional::orElseThrow)
-                .iterator();
-    }
-
-    /// The hits in one segment.
-    private final class Hits {
-        private final DocIdSetIterator documents;
-        private final BinaryDocValues keys;
-        private final @Nullable Bits live;
-
-        Hits(LeafReaderContext segment, Budget budget) throws IOException {
-            DocIdSetBuilder found = new DocIdSetBuilder(segment.reader().maxDoc());
-            visit(
-                    segment,
-                    budget,
-                    term -> {
-                        found.add(term.postings(null, PostingsEnum.NONE));
-                        return true;
-                    });
-            documents =
-                    Objects.requireNonNullElseGet(
-                            found.build().iterator(), DocIdSetIterator::empty);
-            keys = DocValues.getBinary(segment.reader(), ColumnIndex.KEY);
-            live = segment.reader().getLiveDocs();
-        }
-
-        /// Null at the end.
-        @Nullable String next() throws IOException {
-            while (documents.docID() != DocIdSetIterator.NO_MORE_DOCS
-                    && documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-                if ((live == null || live.get(documents.docID()))
-                        && keys.advanceExact(documents.docID())) {
-                    String key = keys.binaryValue().utf8ToString();
-                    if (!changed.contains(key)) {
-                        return key;
-                    }
-                }
+        PlannedTerms hits = new PlannedTerms(plan, view.pinned.reader(), budget);
+        Set<String> seen = new HashSet<>();
+        boolean mayRepeat = plan.index.hasList();
+        return () -> {
+            if (first.hasNext()) {
+                return first.next();
             }
-            return null;
-        }
+            try {
+                String key = hits.next();
+                while (key != null && (changed.contains(key) || (mayRepeat && !seen.add(key)))) {
+                    key = hits.next();
+                }
+                if (key != null && mayRepeat) {
+                    budget.reserve(Values.memoryBytes(key));
+                }
+                return key;
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        };
     }
 }

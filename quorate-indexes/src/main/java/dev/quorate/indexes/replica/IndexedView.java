@@ -1,7 +1,11 @@
 package dev.quorate.indexes.replica;
 
+import dev.quorate.query.Budget;
+import dev.quorate.query.TableScan;
 import dev.quorate.types.VShardSet;
+import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +46,19 @@ final class IndexedView implements AutoCloseable {
             hasRead = true;
         }
         return changed == null ? null : changed.getOrDefault(index.table().type().name(), Set.of());
+    }
+
+    /// Names a row that an index has as null, since the query may never read it (rule X8).
+    void reportUnfit(ColumnIndex index, Budget budget) throws IOException {
+        String unfit =
+                IndexDocuments.firstUnfit(
+                        pinned.reader(),
+                        index,
+                        Objects.requireNonNullElse(changedIn(index), Set.of()));
+        if (!unfit.isEmpty()) {
+            budget.report(
+                    new TableScan(index.table().declared().name(), index.columnNames(), 0, unfit));
+        }
     }
 
     @Override

@@ -107,7 +107,9 @@ final class OpenIndex implements AutoCloseable {
                 (row, column, cause) -> {
                     var _ = unfitValues.add(row, column, cause);
                     if (column.isEmpty()) {
-                        row.table.indexed().forEach(one -> doubtful.add(row.table.fieldOf(one)));
+                        indexes.stream()
+                                .filter(one -> one.table().declared().equals(row.table.declared()))
+                                .forEach(one -> doubtful.add(one.field()));
                     }
                 };
         files =
@@ -271,7 +273,7 @@ final class OpenIndex implements AutoCloseable {
                         && name.slot() / KeySlot.PER_VSHARD <= progressOf(index).vshards()) {
                     row = isRead ? row : new StoredTable(index.table(), rows.frozen()).entity(key);
                     isRead = true;
-                    Object value = row == null ? null : row.get(index.column(), unfit);
+                    ColumnIndex.Entry value = index.entryOf(row, unfit);
                     if (!IndexDocuments.agree(documents.find(index, key), value)) {
                         update(index, key, value);
                     }
@@ -289,7 +291,8 @@ final class OpenIndex implements AutoCloseable {
         return Objects.requireNonNull(progress.get(pass.fieldOf(index)));
     }
 
-    private void update(ColumnIndex index, String key, @Nullable Object value) throws IOException {
+    private void update(ColumnIndex index, String key, ColumnIndex.@Nullable Entry value)
+            throws IOException {
         isChanged = true;
         if (value == null) {
             writer.deleteDocuments(index.idOf(key));
@@ -341,7 +344,7 @@ final class OpenIndex implements AutoCloseable {
             List<ColumnIndex> sharing = new ArrayList<>();
             for (ColumnIndex index : indexes) {
                 IndexState.Progress own = progressOf(pass, index);
-                if (index.table().table().equals(first.table().table())
+                if (index.table().declared().equals(first.table().declared())
                         && own.vshards() == from.vshards()
                         && Objects.equals(own.after(), from.after())) {
                     sharing.add(index);
@@ -413,6 +416,22 @@ final class OpenIndex implements AutoCloseable {
         prepared = null;
         reopen(); // or it would keep the files of merged segments
         return committed.position();
+    }
+
+    /// One value of each index that does not fit its column, by table and columns.
+    Map<String, String> unfit() throws IOException {
+        Map<String, String> found = new TreeMap<>();
+        for (ColumnIndex index : indexes) {
+            IndexState.Progress own = progress.get(index.field());
+            String text =
+                    own != null && own.isReady()
+                            ? IndexDocuments.firstUnfit(reader, index, Set.of())
+                            : "";
+            if (!text.isEmpty()) {
+                found.put(index.table().declared().name() + " " + index.columnNames(), text);
+            }
+        }
+        return found;
     }
 
     /// The size of its files, as of the last step.

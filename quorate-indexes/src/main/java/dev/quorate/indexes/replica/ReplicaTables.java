@@ -166,7 +166,7 @@ final class ReplicaTables implements GroupTables {
 
     @Override
     public FrozenEntities view(FrozenEntities entities) {
-        TablesView view = new TablesView(entities, host.tables, unfit, machine::count, this::pin);
+        TablesView view = new TablesView(entities, host, unfit, machine::count, this::pin);
         offerIfDue(1);
         return view;
     }

@@ -6,11 +6,12 @@ import dev.quorate.query.QueryFailure;
 import dev.quorate.query.TableScan;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.ColumnRanges;
+import dev.quorate.tables.FirstRows;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.Table;
+import dev.quorate.tables.Tuple;
 import dev.quorate.tables.ValueType;
-import dev.quorate.tables.Values;
 import dev.quorate.tables.store.DocumentSets;
 import dev.quorate.tables.store.IndexFormat;
 import dev.quorate.types.VShardSet;
@@ -18,13 +19,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.lucene.document.Document;
 import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.DirectoryReader;
@@ -44,15 +45,18 @@ import org.apache.lucene.util.FixedBitSet;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
-/// The index of one column at exactly the log position of a view (rule X2): the pinned reader
-/// without the documents of changed keys, and an index in memory with their present values.
-/// Thread-safe.
+/// The index of a search at exactly the log position of a view (rule X2): the pinned reader without
+/// the documents of changed keys, and an index in memory with their present values. Thread-safe.
 final class SearchView implements AutoCloseable {
     /// Bytes on the heap for each byte of an indexed value, roughly.
     private static final int MEMORY_FACTOR = 2;
 
     private final IndexedView view;
     private final ColumnIndex index;
+
+    /// All indexes of the table, for the filter.
+    private final List<ColumnIndex> others;
+
     private final StoredTable stored;
     private final UnfitValues unfit;
     private final IndexReader reader;
@@ -68,12 +72,15 @@ final class SearchView implements AutoCloseable {
     SearchView(
             IndexedView view,
             ColumnIndex index,
+            List<ColumnIndex> others,
             Set<String> changed,
             UnfitValues unfit,
             Budget budget)
             throws IOException {
         this.view = view;
         this.index = index;
+        this.others = others;
+        String name = index.table().declared().name();
         this.unfit = unfit;
         stored = new StoredTable(index.table(), view.rows.frozen());
         IndexDocuments pinned = new IndexDocuments(view.pinned.reader());
@@ -81,15 +88,16 @@ final class SearchView implements AutoCloseable {
         long bytes = 0;
         for (String key : changed) {
             budget.check();
-            StoredRow row = stored.entity(key);
-            Object value =
-                    row == null
-                            ? null
-                            : row.get(
-                                    index.column(),
-                                    (one, column, cause) -> {
-                                        var _ = unfit.add(one, column, cause);
-                                    });
+            ColumnIndex.Entry value =
+                    index.entryOf(
+                            stored.entity(key),
+                            (one, column, cause) ->
+                                    budget.report(
+                                            new TableScan(
+                                                    name,
+                                                    index.columnNames(),
+                                                    0,
+                                                    unfit.add(one, column, cause))));
             IndexDocuments.Found found = pinned.find(index, key);
             if (!IndexDocuments.agree(found, value)) {
                 if (found != null) {
@@ -97,15 +105,13 @@ final class SearchView implements AutoCloseable {
                             .add(found.document());
                 }
                 if (value != null) {
-                    bytes += Values.memoryBytes(value);
-                    reserve(budget, value);
+                    bytes += value.values().memoryBytes();
+                    reserve(budget, value.values());
                     fresh.add(index.documentOf(key, value));
                 }
             }
         }
-        budget.report(
-                new TableScan(
-                        index.table().table().name(), index.column().name(), changed.size(), ""));
+        budget.report(new TableScan(name, index.columnNames(), changed.size(), ""));
         recent = fresh.isEmpty() ? null : inMemory(fresh, budget);
         budget.release(bytes * (MEMORY_FACTOR - 1));
         reader =
@@ -116,8 +122,8 @@ final class SearchView implements AutoCloseable {
                                 /* closeSubReaders= */ false);
     }
 
-    private void reserve(Budget budget, Object value) {
-        if (!budget.tryReserve(MEMORY_FACTOR * Values.memoryBytes(value))) {
+    private void reserve(Budget budget, Tuple values) {
+        if (!budget.tryReserve(MEMORY_FACTOR * values.memoryBytes())) {
             throw behind(index);
         }
     }
@@ -216,7 +222,8 @@ final class SearchView implements AutoCloseable {
     private Optional<List<FixedBitSet>> lookUp(
             Table table, VShardSet vshards, List<ColumnRanges> ranges, Budget budget)
             throws IOException {
-        IndexLookup lookup = IndexLookup.best(view, index.table(), table, ranges, vshards, budget);
+        IndexLookup lookup =
+                IndexLookup.best(view, others, table, ranges, FirstRows.ANY, vshards, budget);
         if (lookup == null || !lookup.vshards().equals(vshards)) {
             return Optional.empty();
         }
@@ -225,10 +232,11 @@ final class SearchView implements AutoCloseable {
                         .map(one -> new FixedBitSet(one.reader().maxDoc()))
                         .toList();
         IndexDocuments all = new IndexDocuments(reader);
-        for (Iterator<String> keys = lookup.keys(budget); keys.hasNext(); ) {
+        Supplier<@Nullable String> keys = lookup.keys(budget);
+        for (String key = keys.get(); key != null; key = keys.get()) {
             budget.check();
             // the newest segments come first, so a changed key gives its present document
-            IndexDocuments.Found document = all.find(index, keys.next());
+            IndexDocuments.Found document = all.find(index, key);
             if (document != null) {
                 found.get(document.segment().ord).set(document.document());
             }
@@ -251,7 +259,7 @@ final class SearchView implements AutoCloseable {
         SegmentRows(LeafReader segment, Table table, Budget budget) throws IOException {
             keys = DocValues.getBinary(segment, ColumnIndex.KEY);
             vectors =
-                    index.column().type() == ValueType.VECTOR
+                    index.columns().getFirst().type() == ValueType.VECTOR
                             ? segment.getFloatVectorValues(index.field())
                             : null;
             withVector = vectors == null ? null : vectors.iterator();
@@ -275,7 +283,7 @@ final class SearchView implements AutoCloseable {
                 // a search compares many candidates, and decoding their entities would dominate it
                 if (vectors != null
                         && withVector != null
-                        && table.columns().get(column).equals(index.column())
+                        && table.columns().get(column).equals(index.columns().getFirst())
                         && (withVector.docID() < document
                                         ? withVector.advance(document)
                                         : withVector.docID())
@@ -299,8 +307,8 @@ final class SearchView implements AutoCloseable {
                         Objects.requireNonNull(
                                 stored.entity(key),
                                 "an indexed entity is missing: run `quorate check`"),
-                        index.column().name());
-                budget.report(new TableScan(table.name(), index.column().name(), 1, ""));
+                        index.columnNames());
+                budget.report(new TableScan(table.name(), index.columnNames(), 1, ""));
             }
             return row.get(column);
         }

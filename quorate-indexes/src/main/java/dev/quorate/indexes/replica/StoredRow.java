@@ -25,7 +25,9 @@ final class StoredRow {
     private final @Nullable Bytes elementKey;
     private final @Nullable Bytes encoded;
     private @Nullable Object value;
-    private boolean isUnreadable;
+
+    /// Why the value cannot be decoded; null if that has not failed.
+    private @Nullable String unreadable;
 
     /// The value of an entity.
     StoredRow(TableDefinition table, String key, EntityHead head) {
@@ -65,18 +67,15 @@ final class StoredRow {
                                 ? elementKey
                                 : ColumnValues.of(column, decodedKey());
                 default -> {
-                    Object component =
-                            isUnreadable
-                                    ? null
-                                    : table.component(column, this::decodedKey, this::decoded);
+                    Object component = table.component(column, this::decodedKey, this::decoded);
                     yield component == null ? null : ColumnValues.of(column, component);
                 }
             };
         } catch (InvalidInput invalid) {
             unfit.found(this, column.name(), String.valueOf(invalid.getMessage()));
-        } catch (UnknownCommand | StackOverflowError unreadable) {
-            isUnreadable = true;
-            unfit.found(this, "", String.valueOf(unreadable.getMessage()));
+        } catch (UnknownCommand | StackOverflowError failure) {
+            unreadable = String.valueOf(failure.getMessage());
+            unfit.found(this, "", unreadable);
         }
         return null;
     }
@@ -89,6 +88,9 @@ final class StoredRow {
 
     /// The codec adds what raw JSON lacks: the initial value, and newer fields (rule X7).
     private Object decoded() {
+        if (unreadable != null) {
+            throw new UnknownCommand(unreadable);
+        }
         if (value == null) {
             if (head.version() > table.type().version()) {
                 throw new UnknownCommand(

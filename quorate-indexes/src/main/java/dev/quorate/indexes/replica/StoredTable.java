@@ -7,6 +7,7 @@ import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.kv.machine.FrozenRows;
 import dev.quorate.tables.Table;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -33,16 +34,38 @@ record StoredTable(TableDefinition table, FrozenRows frozen) {
     ///
     /// @param after null for the first page
     Page entities(int vshard, @Nullable Bytes after, int rowsMax) {
-        String type = table.type().name();
-        Bytes start =
-                frozen.rows()
-                        .entityFrom(
-                                vshard,
-                                new EntityName(type, after == null ? Bytes.EMPTY : after).encode());
-        // the type ends with a zero byte
+        return entities(vshard, after, KeyRange.ALL, rowsMax);
+    }
+
+    /// Whether fewer entities than a number are in a range. It decodes none of them.
+    boolean hasFewer(int count, VShardSet vshards, KeyRange range) {
+        int[] left = {count};
+        for (int at = vshards.next(0); at >= 0 && left[0] > 0; at = vshards.next(at + 1)) {
+            if (Bytes.compareUnsigned(range.from(), range.to()) < 0) {
+                frozen.view()
+                        .scan(
+                                rowOf(at, range.from()),
+                                rowOf(at, range.to()),
+                                (_, _) -> --left[0] > 0);
+            }
+        }
+        return left[0] > 0;
+    }
+
+    private Bytes rowOf(int vshard, Bytes key) {
+        return frozen.rows().entityFrom(vshard, new EntityName(table.type().name(), key).encode());
+    }
+
+    /// The same for a range of keys.
+    Page entities(int vshard, @Nullable Bytes after, KeyRange range, int rowsMax) {
+        Bytes from = after == null ? range.from() : RowOrder.after(after);
+        Bytes to = range.to();
+        if (Bytes.compareUnsigned(from, to) >= 0) {
+            return new Page(List.of(), null);
+        }
         return page(
-                after == null ? start : RowOrder.after(start),
-                frozen.rows().entityFrom(vshard, Bytes.utf8(type + "\1")),
+                rowOf(vshard, from),
+                rowOf(vshard, to),
                 rowsMax,
                 row -> Rows.entityOf(row).name(),
                 (key, head) -> new StoredRow(table, key.toUtf8(), EntityHead.decode(head)));

@@ -2,14 +2,15 @@ package dev.quorate.indexes.replica;
 
 import dev.quorate.query.Budget;
 import dev.quorate.query.TableScan;
+import dev.quorate.tables.Column;
 import dev.quorate.tables.Scannable;
 import dev.quorate.tables.Table;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Lists the rows of a table for a query, and reports them to its receipt.
@@ -45,10 +46,11 @@ final class TableCursor implements Scannable.Cursor {
         this.budget = budget;
     }
 
-    /// All entities in some vShards.
-    static Source all(StoredTable stored, VShardSet vshards) {
+    /// The entities of some vShards in a range of keys.
+    static Source all(StoredTable stored, VShardSet vshards, KeyRange range) {
+        int pageRows = (int) Math.min(PAGE_ROWS, range.rowsMax());
         return new Source(
-                "",
+                range.isBounded() ? Column.KEY : "",
                 new Pages() {
                     private int vshard = vshards.next(0);
                     private @Nullable Bytes after;
@@ -58,7 +60,7 @@ final class TableCursor implements Scannable.Cursor {
                         if (vshard < 0) {
                             return null;
                         }
-                        StoredTable.Page page = stored.entities(vshard, after, PAGE_ROWS);
+                        StoredTable.Page page = stored.entities(vshard, after, range, pageRows);
                         after = page.last();
                         vshard = after == null ? vshards.next(vshard + 1) : vshard;
                         return page.rows();
@@ -66,18 +68,24 @@ final class TableCursor implements Scannable.Cursor {
                 });
     }
 
-    /// The entities with different keys, as far as these are in some vShards.
+    /// The entities with different keys, as far as these are in some vShards and in a range.
+    ///
+    /// @param keys gives null at the end
     static Source byKeys(
-            StoredTable stored, String index, Iterator<String> keys, VShardSet vshards) {
+            StoredTable stored,
+            String index,
+            Supplier<@Nullable String> keys,
+            VShardSet vshards,
+            KeyRange range) {
         return new Source(
                 index,
                 () -> {
-                    if (!keys.hasNext()) {
+                    String key = keys.get();
+                    if (key == null) {
                         return null;
                     }
-                    String key = keys.next();
                     StoredRow found =
-                            vshards.contains(Table.vshardOf(key).value())
+                            range.contains(key) && vshards.contains(Table.vshardOf(key).value())
                                     ? stored.entity(key)
                                     : null;
                     return found == null ? List.of() : List.of(found);
@@ -116,7 +124,7 @@ final class TableCursor implements Scannable.Cursor {
     }
 
     private void report(int count) {
-        budget.report(new TableScan(stored.table().table().name(), index, count, ""));
+        budget.report(new TableScan(stored.table().declared().name(), index, count, ""));
     }
 
     @Override

@@ -6,17 +6,18 @@ import dev.quorate.entity.EntityType;
 import dev.quorate.entity.Sorted;
 import dev.quorate.entity.StoredType;
 import dev.quorate.tables.Column;
+import dev.quorate.tables.EntitySource;
 import dev.quorate.tables.InvalidInput;
-import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.ValueType;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,22 +25,25 @@ import org.jspecify.annotations.Nullable;
 /// A table of entities: its columns, and where their values come from. Immutable.
 ///
 /// @param collection null for the values of the entities
-/// @param paths by the names of the declared columns
-/// @param indexed the columns that have an index
+/// @param declared its name and columns
+/// @param contents by the names of the declared columns
+/// @param indexed the columns of each index, as they were declared
 /// @param initialHash of the type's initial value, which entities without a stored value show
 /// @param classesHash see [CodeIdentity#ofClasses]
 public record TableDefinition(
         EntityType type,
         EntityType.@Nullable Elements collection,
-        Table table,
-        Map<String, ComponentPath> paths,
-        List<Column> indexed,
+        Table declared,
+        Map<String, ColumnContent> contents,
+        List<List<Column>> indexed,
         long initialHash,
         long classesHash) {
     /// The column with the stored values.
     public static final String RECORD = "_record";
 
-    private static final String OF_ELEMENT = Column.ELEMENT + ".";
+    static final String OF_ELEMENT = Column.ELEMENT + ".";
+
+    private static final int INDEX_COLUMNS_MAX = 8;
 
     /// Checks the columns against the classes of a type.
     public static TableDefinition of(
@@ -53,71 +57,131 @@ public record TableDefinition(
                     type + " has no such collection: declare it with Entity.with");
         }
         String name = (type.name() + (sorted == null ? "" : "." + sorted.name())).replace(' ', '_');
-        List<Column> columns = new ArrayList<>();
-        Map<String, ComponentPath> paths = new HashMap<>();
-        if (sorted != null) {
-            columns.add(ColumnValues.elementOf(sorted.keyType()));
-        }
-        for (Column column : declared) {
-            String subject = name + "." + column.name();
-            ComponentPath path =
-                    sorted == null
-                            ? ComponentPath.of(type.valueClass(), column.name(), subject)
-                            : column.name().startsWith(OF_ELEMENT)
-                                    ? ComponentPath.of(
-                                            sorted.keyType(),
-                                            column.name().substring(OF_ELEMENT.length()),
-                                            subject)
-                                    : ComponentPath.of(sorted.valueType(), column.name(), subject);
-            if (!path.types().stream().allMatch(one -> ColumnValues.fits(column.type(), one))) {
-                throw new InvalidInput(
-                        InvalidInput.Problem.WRONG_TYPE,
-                        subject,
-                        "the component is a %s, and the column %s needs %s"
-                                .formatted(
-                                        ComponentPath.namesOf(path.types()),
-                                        column.describe(),
-                                        ColumnValues.fitting(column.type())));
-            }
-            paths.put(column.name(), path);
-            columns.add(column);
-        }
         TableDefinition definition =
                 new TableDefinition(
                         type,
                         collection,
-                        Table.of(name, columns.toArray(Column[]::new)),
-                        Map.copyOf(paths),
+                        sorted == null
+                                ? Table.of(name)
+                                : Table.of(name, ColumnValues.elementOf(sorted.keyType())),
+                        Map.of(),
                         List.of(),
                         Hash64.of(type.value().encode(type.initial().get())),
                         CodeIdentity.ofClasses(type.valueClass()));
-        definition.tableWithRecords().requireStorable();
+        for (Column column : declared) {
+            definition = definition.with(column, definition.pathOf(column));
+        }
         return definition;
     }
 
-    /// The same with further indexes.
+    private Class<?> valueClass() {
+        return collection == null ? type.valueClass() : collection.declared().valueType();
+    }
+
+    private ComponentPath pathOf(Column column) {
+        String subject = nameOf(column);
+        ComponentPath path =
+                collection != null && column.name().startsWith(OF_ELEMENT)
+                        ? ComponentPath.of(
+                                collection.declared().keyType(),
+                                column.name().substring(OF_ELEMENT.length()),
+                                subject)
+                        : ComponentPath.of(valueClass(), column.name(), subject);
+        if (!ColumnValues.fits(column, path)) {
+            throw new InvalidInput(
+                    InvalidInput.Problem.WRONG_TYPE,
+                    subject,
+                    "the component is a %s%s, and the column %s needs %s"
+                            .formatted(
+                                    ComponentPath.namesOf(path.types()),
+                                    path.types().equals(path.shown())
+                                            ? ""
+                                            : " of " + ComponentPath.namesOf(path.shown()),
+                                    column.describe(),
+                                    ColumnValues.fitting(column)));
+        }
+        return path;
+    }
+
+    private TableDefinition with(Column column, ColumnContent content) {
+        Map<String, ColumnContent> more = new HashMap<>(contents);
+        more.put(column.name(), content);
+        TableDefinition next =
+                new TableDefinition(
+                        type,
+                        collection,
+                        withColumn(column),
+                        Map.copyOf(more),
+                        indexed,
+                        initialHash,
+                        classesHash);
+        next.withColumn(EntitySource.RECORD).requireValid();
+        return next;
+    }
+
+    private Table withColumn(Column column) {
+        return new Table(
+                declared.name(),
+                Stream.concat(declared.columns().stream(), Stream.of(column)).toList(),
+                "");
+    }
+
+    /// The same with a column that a function computes from the stored value.
+    public TableDefinition computed(Column column, Function<Object, ?> function) {
+        // during a rollout, replicas would give two different values under one name
+        if (column.name().startsWith("_") || ComponentPath.exists(valueClass(), column.name())) {
+            throw new InvalidInput(
+                    InvalidInput.Problem.INVALID_NAME,
+                    nameOf(column),
+                    "a computed column needs a name that no component has, and that does not begin"
+                            + " with _");
+        }
+        return with(
+                column,
+                new Computation(column.name(), function, CodeIdentity.ofFunction(function)));
+    }
+
+    /// The same with a further index.
     public TableDefinition indexed(List<String> names) {
-        for (String name : names) {
-            if (collection != null || table.column(name).name().equals(Column.KEY)) {
-                throw new InvalidInput(
-                        InvalidInput.Problem.WRONG_TYPE,
-                        table.name() + "." + name,
-                        collection == null
-                                ? "keys are found without an index"
-                                : "collections have no indexes: make each element an entity, or"
-                                        + " filter by _key");
-            }
+        List<Column> columns = names.stream().map(declared::column).toList();
+        String fault = faultOfIndex(columns);
+        if (!fault.isEmpty()) {
+            throw new InvalidInput(
+                    InvalidInput.Problem.WRONG_TYPE,
+                    declared.name() + "." + String.join(",", names),
+                    fault);
         }
         return new TableDefinition(
                 type,
                 collection,
-                table,
-                paths,
-                Stream.concat(indexed.stream(), names.stream().map(table::column))
-                        .distinct()
-                        .toList(),
+                declared,
+                contents,
+                Stream.concat(indexed.stream(), Stream.of(columns)).distinct().toList(),
                 initialHash,
                 classesHash);
+    }
+
+    /// Empty if there is none.
+    private String faultOfIndex(List<Column> columns) {
+        if (collection != null) {
+            return "collections have no indexes: make each element an entity, or filter by _key";
+        }
+        if (columns.stream().anyMatch(one -> one.name().equals(Column.KEY))) {
+            return "keys are found without an index, and each index ends with the key";
+        }
+        if (columns.size() == 1) {
+            return "";
+        }
+        if (columns.size() > INDEX_COLUMNS_MAX || Set.copyOf(columns).size() < columns.size()) {
+            return "an index has at most " + INDEX_COLUMNS_MAX + " columns, each once";
+        }
+        if (!columns.stream().allMatch(ColumnIndex::hasTerms)) {
+            return "texts, vectors and shapes have indexes of their own, which searches combine"
+                    + " with the others: use indexed()";
+        }
+        return columns.stream().filter(one -> one.type() == ValueType.LIST).count() > 1
+                ? "an index has at most one list"
+                : "";
     }
 
     /// The same for the type that a node hosts, which may have further handlers.
@@ -128,25 +192,28 @@ public record TableDefinition(
         if (own == null || own.valueClass() != type.valueClass()) {
             throw new IllegalArgumentException(
                     "table %s needs %s with values of %s: pass it to Entities.of"
-                            .formatted(table.name(), type, type.valueClass().getSimpleName()));
+                            .formatted(declared.name(), type, type.valueClass().getSimpleName()));
         }
-        return of(
-                        own,
-                        collection == null ? null : collection.declared(),
-                        table.columns().stream()
-                                .filter(one -> paths.containsKey(one.name()))
-                                .toList())
-                .indexed(indexed.stream().map(Column::name).toList());
+        TableDefinition bare =
+                of(own, collection == null ? null : collection.declared(), List.of());
+        return new TableDefinition(
+                own,
+                bare.collection,
+                declared,
+                contents,
+                indexed,
+                bare.initialHash,
+                bare.classesHash);
     }
 
+    /// The table for queries.
+    public Table table() {
+        return declared.from(new DefinitionSource(this));
+    }
+
+    /// The same with the stored values.
     public Table tableWithRecords() {
-        return new Table(
-                table.name(),
-                Stream.concat(
-                                table.columns().stream(),
-                                Stream.of(Column.of(RECORD, ValueType.BYTES)))
-                        .toList(),
-                "");
+        return withColumn(EntitySource.RECORD).from(new DefinitionSource(this));
     }
 
     /// The format of the stored values.
@@ -159,19 +226,14 @@ public record TableDefinition(
         return collection == null ? "" : collection.declared().name();
     }
 
-    /// Names the index of a column in Lucene.
-    String fieldOf(Column column) {
-        return LuceneFields.name(table, column);
-    }
-
-    /// Names it for people.
+    /// Names a column for people.
     String nameOf(Column column) {
-        return table.name() + "." + column.name();
+        return declared.name() + "." + column.name();
     }
 
     /// The component that a declared column shows.
     @Nullable Object component(Column column, Supplier<Object> elementKey, Supplier<Object> value) {
-        return Objects.requireNonNull(paths.get(column.name()))
+        return Objects.requireNonNull(contents.get(column.name()))
                 .in(
                         (collection != null && column.name().startsWith(OF_ELEMENT)
                                         ? elementKey
@@ -183,12 +245,13 @@ public record TableDefinition(
     /// may stay, or a new column would stop all writes to its entity.
     void requireFit(@Nullable Object key, Object next, Supplier<@Nullable Bytes> stored) {
         Supplier<Object> elementKey = () -> Objects.requireNonNull(key);
-        for (Column column : table.columns()) {
-            Object component =
-                    paths.containsKey(column.name())
-                            ? component(column, elementKey, () -> next)
-                            : null;
+        for (Column column : declared.columns()) {
+            Object component = null;
             try {
+                component =
+                        contents.containsKey(column.name())
+                                ? component(column, elementKey, () -> next)
+                                : null;
                 if (component != null) {
                     var _ = ColumnValues.of(column, component);
                 }
@@ -198,7 +261,7 @@ public record TableDefinition(
                             EntityException.Kind.UNSTORABLE,
                             values().what()
                                     + " does not fit table "
-                                    + table.name()
+                                    + declared.name()
                                     + ": "
                                     + unfit.getMessage());
                 }
@@ -212,7 +275,7 @@ public record TableDefinition(
             Supplier<Object> elementKey,
             @Nullable Bytes old) {
         try {
-            return (old != null || collection == null)
+            return (old != null || (collection == null && component != null))
                     && Objects.deepEquals(
                             component,
                             component(
@@ -221,7 +284,10 @@ public record TableDefinition(
                                     () ->
                                             old == null
                                                     ? type.initial().get()
-                                                    : values().<Object>decode(old)));
+                                                    : values().<Object>decode(old)))
+                    && component != null;
+        } catch (InvalidInput _) {
+            return component == null; // its code has thrown before, too
         } catch (UnknownCommand _) {
             return false;
         }

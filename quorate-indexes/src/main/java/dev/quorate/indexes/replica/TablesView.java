@@ -7,6 +7,7 @@ import dev.quorate.query.Budget;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.ColumnRanges;
+import dev.quorate.tables.FirstRows;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.ScanFilter;
 import dev.quorate.tables.Scannable;
@@ -14,9 +15,11 @@ import dev.quorate.tables.Table;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The entities of a group at one moment, also as tables. Thread-safe.
 final class TablesView extends FrozenEntities implements Scannable, Indexed {
-    private final Map<String, TableDefinition> tables;
+    private final HostedTables host;
     private final UnfitValues unfit;
     private final ToLongFunction<String> counts;
 
@@ -41,12 +44,12 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
     /// @param counts of the stored entities, by type
     TablesView(
             FrozenEntities entities,
-            Map<String, TableDefinition> tables,
+            HostedTables host,
             UnfitValues unfit,
             ToLongFunction<String> counts,
             Function<FrozenRows, @Nullable IndexedView> indexes) {
         super(entities);
-        this.tables = tables;
+        this.host = host;
         this.unfit = unfit;
         this.counts = counts;
         indexed = indexes.apply(rows());
@@ -55,11 +58,11 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
     /// An unknown table or column is an error, and never empty (rule X6). During a rollout, another
     /// replica may know it.
     private TableDefinition definitionOf(Table asked) {
-        TableDefinition table = tables.get(asked.name());
+        TableDefinition table = host.tables.get(asked.name());
         if (table == null) {
             throw unsupported(
                     "a node has no table %s, only %s: pass it to Entities.with on every node"
-                            .formatted(asked.name(), new TreeSet<>(tables.keySet())));
+                            .formatted(asked.name(), new TreeSet<>(host.tables.keySet())));
         }
         List<Column> known = table.tableWithRecords().columns();
         for (Column column : asked.columns()) {
@@ -93,24 +96,47 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
             ScanFilter filter,
             List<ColumnRanges> ranges,
             Budget budget) {
+        return scan(table, vshards, filter, ranges, FirstRows.ANY, budget);
+    }
+
+    @Override
+    public Cursor scan(
+            Table table,
+            VShardSet vshards,
+            ScanFilter filter,
+            List<ColumnRanges> ranges,
+            FirstRows first,
+            Budget budget) {
         StoredTable stored = new StoredTable(definitionOf(table), rows());
+        KeyRange range = KeyRange.of(table, ranges, first);
         List<TableCursor.Source> sources = new ArrayList<>();
-        List<String> keys = filter.keys();
         VShardSet rest = vshards;
-        if (keys != null) {
-            sources.add(TableCursor.byKeys(stored, Column.KEY, keys.iterator(), vshards));
+        List<String> given = filter.keys();
+        if (given != null) {
+            Queue<String> keys = new ArrayDeque<>(given);
+            sources.add(TableCursor.byKeys(stored, Column.KEY, keys::poll, vshards, range));
             rest = VShardSet.NONE;
         } else if (indexed != null) {
             try {
                 IndexLookup lookup =
-                        IndexLookup.best(indexed, stored.table(), table, ranges, vshards, budget);
-                if (lookup != null) {
+                        IndexLookup.best(
+                                indexed,
+                                host.indexesOf(table),
+                                table,
+                                ranges,
+                                first,
+                                vshards,
+                                budget);
+                if (lookup != null
+                        && !(range.isBounded()
+                                && stored.hasFewer(IndexLookup.HITS_MIN, vshards, range))) {
                     sources.add(
                             TableCursor.byKeys(
                                     stored,
-                                    lookup.index().column().name(),
+                                    lookup.plan().index.columnNames(),
                                     lookup.keys(budget),
-                                    lookup.vshards()));
+                                    lookup.vshards(),
+                                    range));
                     rest = vshards.minus(lookup.vshards());
                 }
             } catch (IOException | QueryFailure failure) {
@@ -118,7 +144,7 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
             }
         }
         if (!rest.isEmpty()) {
-            sources.add(TableCursor.all(stored, rest));
+            sources.add(TableCursor.all(stored, rest, range));
         }
         return new TableCursor(stored, new QueryRow(table, unfit, budget), sources, budget);
     }
@@ -141,11 +167,16 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
     @Override
     public Indexed forSearch(Table table, Column column, VShardSet vshards, Budget budget)
             throws IOException {
-        ColumnIndex index = new ColumnIndex(definitionOf(table), column);
-        if (!index.table().indexed().contains(column)) {
+        TableDefinition definition = definitionOf(table);
+        ColumnIndex index =
+                host.indexesOf(table).stream()
+                        .filter(one -> one.columns().contains(column))
+                        .findFirst()
+                        .orElse(null);
+        if (index == null) {
             throw unsupported(
                     "a node has no index %s, which this search needs: declare the table with indexed(\"%s\") on every node"
-                            .formatted(index.name(), column.name()));
+                            .formatted(definition.nameOf(column), column.name()));
         }
         if (indexed == null || !indexed.readyIn(index, vshards).equals(vshards)) {
             long done = indexed == null ? 0 : indexed.progressOf(index).rows();
@@ -172,7 +203,8 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
                 throw SearchView.behind(index);
             }
             // without a lock, since it may yield
-            SearchView own = new SearchView(indexed, index, changed, unfit, budget);
+            SearchView own =
+                    new SearchView(indexed, index, host.indexesOf(table), changed, unfit, budget);
             search = searches.putIfAbsent(index.field(), own);
             if (search == null) {
                 search = own;
@@ -180,6 +212,7 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
                 own.close();
             }
         }
+        indexed.reportUnfit(index, budget);
         return search.forBudget(budget);
     }
 

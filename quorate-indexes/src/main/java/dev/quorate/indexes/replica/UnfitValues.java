@@ -26,9 +26,8 @@ final class UnfitValues {
 
     /// Records a value, and returns its description.
     String add(StoredRow row, String column, String cause) {
-        String table = row.table.table().name();
-        String text =
-                "table %s, key %s (%s)".formatted(table, shortened(row.key), shortened(cause));
+        String table = row.table.declared().name();
+        String text = describe(row, cause);
         byColumn.put(
                 table + " " + column,
                 new Found(
@@ -37,6 +36,11 @@ final class UnfitValues {
                         text,
                         nanos.getAsLong()));
         return text;
+    }
+
+    static String describe(StoredRow row, String cause) {
+        return "table %s, key %s (%s)"
+                .formatted(row.table.declared().name(), shortened(row.key), shortened(cause));
     }
 
     private static String shortened(String text) {

@@ -65,7 +65,8 @@ final class IndexAudit {
     }
 
     boolean lacksIndexes(NodeId node) {
-        return Objects.requireNonNull(hosts.get(node)).report().indexes().size() < 3;
+        return Objects.requireNonNull(hosts.get(node)).report().indexes().size()
+                < IndexedItems.INDEXES;
     }
 
     private List<EntityMachine> machinesOf(NodeId node) {

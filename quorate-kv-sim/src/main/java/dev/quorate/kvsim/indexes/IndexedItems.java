@@ -16,6 +16,7 @@ import dev.quorate.kvsim.entities.SimEntities;
 import dev.quorate.kvsim.redis.CrossSlotMix;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
+import dev.quorate.node.ClusterSnapshot;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
 import dev.quorate.query.QueryFailure;
@@ -60,10 +61,13 @@ public final class IndexedItems {
         }
     }
 
-    /// The class [Item] of another program, which reads the same data as other values.
+    /// The class [Item] of another program, whose shape is the same.
     record ChangedItem(@Nullable String colour, long price, String notes) {
         ChangedItem {
-            notes = Objects.toString(notes, "").replace("green", "grey");
+            notes =
+                    SimIndexFiles.OTHER_HELPER.orElse(false)
+                            ? notes.replace("green", "grey")
+                            : notes;
         }
     }
 
@@ -79,7 +83,7 @@ public final class IndexedItems {
 
     private static final Sorted<Long, Long> TAGS = Sorted.of("tags", Long.class, Long.class);
 
-    private static final Entity<Item> ITEM =
+    static final Entity<Item> ITEM =
             Entity.of("item", new Item("red", 0, "blue"))
                     .with(TAGS)
                     .onWrite(
@@ -110,14 +114,26 @@ public final class IndexedItems {
     static final EntityTable<Item> ITEMS =
             EntityTable.of(
                     ITEM, Column.string("colour"), Column.integer("price"), Column.text("notes"));
+
+    /// With the columns that a rollout may add.
+    static final EntityTable<Item> WIDE =
+            ITEMS.computed(Column.strings("words"), item -> List.of(item.notes().split(" ", -1)))
+                    .computed(Column.foldedText("title"), item -> item.notes().replace('e', 'É'))
+                    .computed(Column.foldedText("label"), Item::colour);
+
+    /// How many indexes the whole program has.
+    static final int INDEXES = 6;
+
     private static final EntityTable<Long> ELEMENTS = EntityTable.of(ITEM, TAGS);
 
     private final SimEntities program;
     private final SimIndexFiles files;
     private final IndexAudit audit;
+    private final PagedItems pages;
     private final Prng random;
     private final Set<NodeId> withOtherCode = new TreeSet<>();
     private boolean startsOtherCode;
+    private boolean isRollout;
     private long lastPrice = 100;
 
     private IndexedItems(SimEntities program) {
@@ -125,6 +141,7 @@ public final class IndexedItems {
         random = program.random;
         files = new SimIndexFiles(program);
         audit = new IndexAudit(program, files);
+        pages = new PagedItems(program);
     }
 
     private static Entities indexing(String... columns) {
@@ -132,7 +149,13 @@ public final class IndexedItems {
     }
 
     public static Map<String, Integer> play(SimCluster cluster, boolean restores) {
-        Entities after = indexing("colour", "price", "notes");
+        Entities after =
+                Entities.of(ITEM)
+                        .with(
+                                WIDE.indexed("colour", "price", "notes", "title", "label")
+                                        .indexedTogether("colour", "price")
+                                        .indexedTogether("words", "price"),
+                                ELEMENTS);
         boolean rollsOut = !restores && cluster.random().chance(0.25);
         SimEntities program =
                 new SimEntities(cluster, rollsOut ? indexing("price", "notes") : after, after);
@@ -145,6 +168,7 @@ public final class IndexedItems {
     }
 
     private void run(boolean rollsOut, boolean restores) {
+        isRollout = rollsOut;
         program.starting =
                 (process, hosted) -> {
                     audit.started(process.id, hosted.tables());
@@ -205,7 +229,7 @@ public final class IndexedItems {
                                                 ITEMS.table().column("notes"))
                                         .indexed("colour", "price", "notes"));
         program.atStart = usual -> changesClass ? other : usual;
-        files.hasOtherHelper = !changesClass;
+        files.hasOtherHelper = true;
         startsOtherCode = true; // also on other nodes, if they crash meanwhile
         program.restart(node, () -> {});
         program.cluster.simulation().run(Duration.ofSeconds(6));
@@ -258,7 +282,7 @@ public final class IndexedItems {
         String key = random.pick(KEYS);
         String other = random.pick(KEYS);
         Replace replace = new Replace(anyItem());
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(14)) {
             case 0 -> client.ask(ITEM, key, new Delete());
             case 1 -> client.ask(ITEM, key, new Tag(random.nextInt(5), random.chance(0.3)));
             case 2, 3 ->
@@ -271,15 +295,17 @@ public final class IndexedItems {
                             client,
                             random.pick(CrossSlotMix.TAGS) + "own" + ++lastPrice,
                             lastPrice);
+            case 6 -> pages.readOwnPages(client, "own" + ++lastPrice);
+            case 7 -> pages.streamUnchangedColumns(isRollout);
             default -> client.ask(ITEM, key, replace);
         }
     }
 
-    private static Queries queriesOf(SimEntities.Running node) {
+    static Queries queriesOf(SimEntities.Running node) {
         return Objects.requireNonNull(node.process().node.queries());
     }
 
-    private <R> R query(Function<SimEntities.Running, R> query) {
+    static <R> R query(SimEntities program, Function<SimEntities.Running, R> query) {
         return program.call(
                 false,
                 node -> {
@@ -300,14 +326,16 @@ public final class IndexedItems {
         boolean searches = random.nextBoolean();
         require(
                 List.of(key),
-                query(node ->
-                        searches
-                                ? Text.of(ITEMS.table(), "notes")
-                                        .search(queriesOf(node), "w" + price, 5)
-                                        .stream()
-                                        .map(Hit::key)
-                                        .toList()
-                                : keysWhere(column("price").eq(price), queriesOf(node))),
+                query(
+                        program,
+                        node ->
+                                searches
+                                        ? Text.of(ITEMS.table(), "notes")
+                                                .search(queriesOf(node), "w" + price, 5)
+                                                .stream()
+                                                .map(Hit::key)
+                                                .toList()
+                                        : keysWhere(column("price").eq(price), queriesOf(node))),
                 "after its write");
         client.ask(ITEM, key, new Delete());
         program.count("own writes");
@@ -334,49 +362,63 @@ public final class IndexedItems {
             List<String> tags,
             boolean usedIndex) {}
 
+    private static SortedMap<String, Shown> modelAt(
+            SimEntities.Running node, ClusterSnapshot moment) {
+        SortedMap<String, Shown> model = new TreeMap<>();
+        try (Stream<Map.Entry<String, Shown>> all =
+                node.entities().all(ITEM).at(moment).askEach(new Show())) {
+            all.forEach(one -> model.put(one.getKey(), one.getValue()));
+        }
+        return model;
+    }
+
     /// The handlers are the model.
     private boolean compareAtOneMoment() {
         String word = random.pick(WORDS);
         long least = random.nextInt(10);
         Answers answers =
-                query(node ->
-                        node.transactions()
-                                .snapshot(moment -> {
-                                    Queries queries = queriesOf(node).at(moment);
-                                    SortedMap<String, Shown> model = new TreeMap<>();
-                                    boolean[] usedIndex = {false};
-                                    try (Stream<Map.Entry<String, Shown>> all =
-                                            node.entities()
-                                                    .all(ITEM)
-                                                    .at(moment)
-                                                    .askEach(new Show())) {
-                                        all.forEach(one -> model.put(one.getKey(), one.getValue()));
-                                    }
-                                    return new Answers(
-                                            model,
-                                            keysWhere(
-                                                    column("colour").eq(word),
-                                                    queries.onReceipt(receipt ->
-                                                            usedIndex[0] = receipt.usedIndex())),
-                                            keysWhere(
-                                                    column("price")
-                                                            .gt(least)
-                                                            .and(column("price").le(least + 3)),
-                                                    queries),
-                                            Text.of(ITEMS.table(), "notes")
-                                                    .search(queries, word, 1_000)
-                                                    .stream()
-                                                    .map(Hit::key)
-                                                    .sorted()
-                                                    .toList(),
-                                            Relation.of(ELEMENTS.table())
-                                                    .limit(1_000)
-                                                    .list(queries)
-                                                    .stream()
-                                                    .map(row -> row.key() + row.get(Column.ELEMENT))
-                                                    .toList(),
-                                            usedIndex[0]);
-                                }));
+                query(
+                        program,
+                        node ->
+                                node.transactions()
+                                        .snapshot(moment -> {
+                                            Queries queries = queriesOf(node).at(moment);
+                                            SortedMap<String, Shown> model = modelAt(node, moment);
+                                            boolean[] usedIndex = {false};
+                                            if (!isRollout) {
+                                                pages.compare(queries, model, word, least);
+                                            }
+                                            return new Answers(
+                                                    model,
+                                                    keysWhere(
+                                                            column("colour").eq(word),
+                                                            queries.onReceipt(receipt ->
+                                                                    usedIndex[0] =
+                                                                            receipt.usedIndex())),
+                                                    keysWhere(
+                                                            column("price")
+                                                                    .gt(least)
+                                                                    .and(
+                                                                            column("price")
+                                                                                    .le(least + 3)),
+                                                            queries),
+                                                    Text.of(ITEMS.table(), "notes")
+                                                            .search(queries, word, 1_000)
+                                                            .stream()
+                                                            .map(Hit::key)
+                                                            .sorted()
+                                                            .toList(),
+                                                    Relation.of(ELEMENTS.table())
+                                                            .limit(1_000)
+                                                            .list(queries)
+                                                            .stream()
+                                                            .map(row ->
+                                                                    row.key()
+                                                                            + row.get(
+                                                                                    Column.ELEMENT))
+                                                            .toList(),
+                                                    usedIndex[0]);
+                                        }));
         Function<Predicate<Item>, List<String>> keys =
                 test ->
                         answers.model().entrySet().stream()

@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.query.Budget;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.GroupState;
+import dev.quorate.query.Precondition;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;
@@ -32,6 +33,10 @@ final class BoundOperation<V, Q, P> {
                             .formatted(type.getName(), view.getClass().getName()));
         }
         return type.cast(view);
+    }
+
+    boolean isPrecondition() {
+        return operation instanceof Precondition;
     }
 
     boolean needsMachine() {

@@ -33,9 +33,11 @@ public final class QueryOptions {
     public Consistency consistency = Consistency.EACH_VSHARD;
     public List<String> tables = List.of();
     public QueryRequest.@Nullable Named prefetched;
+    public QueryRequest.@Nullable Named precondition;
     public @Nullable AtSnapshot snapshot;
     public long memoryBytes = Long.MAX_VALUE;
     public boolean hedges = true;
+    public boolean divides = true;
     public String traceContext = "";
     public Consumer<Receipt> receipts = _ -> {};
 
@@ -52,9 +54,11 @@ public final class QueryOptions {
         copy.consistency = consistency;
         copy.tables = tables;
         copy.prefetched = prefetched;
+        copy.precondition = precondition;
         copy.snapshot = snapshot;
         copy.memoryBytes = memoryBytes;
         copy.hedges = hedges;
+        copy.divides = divides;
         copy.traceContext = traceContext;
         copy.receipts = receipts;
         change.accept(copy);

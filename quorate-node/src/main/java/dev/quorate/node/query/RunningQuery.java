@@ -156,7 +156,7 @@ public final class RunningQuery implements AutoCloseable {
         return start(result ->
                 new Scatter(
                                 this,
-                                first,
+                                first == null ? options.precondition : first,
                                 /* keepsViews= */ true,
                                 mayDivide,
                                 level,

@@ -55,7 +55,11 @@ final class Scatter implements Gathering.Routes {
         this.keepsViews = keepsViews;
         this.result = result;
         host = query.host;
-        divides = mayDivide && query.options.snapshot == null && Layout.isCompact(host.metadata());
+        divides =
+                mayDivide
+                        && query.options.divides
+                        && query.options.snapshot == null
+                        && Layout.isCompact(host.metadata());
         long nowNanos = host.scheduler().nanos();
         long delayNanos =
                 !keepsViews

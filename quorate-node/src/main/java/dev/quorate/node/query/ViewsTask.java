@@ -145,16 +145,24 @@ final class ViewsTask extends QueryTask {
             return;
         }
         if (operation == null) {
-            Bytes value =
-                    ClusterFeature.VALIDATED_CUTS.isIn(host.metadata().version())
-                            ? ValidatedOpen.SETTLED_GROUPS.encode(settled)
-                            : Bytes.EMPTY;
-            send(new QueryReply.Result(value, 0, served, refused).encode());
+            send(new QueryReply.Result(settledGroups(), 0, served, refused).encode());
         } else {
             whenReady(() ->
-                    replyWith(() ->
-                            new QueryReply.Result(gather(operation, budget), 0, served, refused)));
+                    replyWith(() -> {
+                        Bytes result = gather(operation, budget);
+                        return new QueryReply.Result(
+                                operation.isPrecondition() ? settledGroups() : result,
+                                0,
+                                served,
+                                refused);
+                    }));
         }
+    }
+
+    private Bytes settledGroups() {
+        return ClusterFeature.VALIDATED_CUTS.isIn(host.metadata().version())
+                ? ValidatedOpen.SETTLED_GROUPS.encode(settled)
+                : Bytes.EMPTY;
     }
 
     @Override

@@ -75,9 +75,11 @@ final class ColumnPruning {
                                 && !keys.isEmpty()
                                 && RowIdentity.of(sort)
                                         .filter(namesOf(keys)::containsAll)
-                                        .isPresent()
-                                && sort.after() == null;
+                                        .isPresent();
                 below.addAll(namesOf(keyDecides ? keys : sort.columns()));
+                if (keyDecides) {
+                    return sort.over(prune(sort.input(), below));
+                }
             }
         }
         return node.on(node.inputs().stream().map(input -> prune(input, below)).toList());

@@ -84,6 +84,7 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
                             all(operands, ValueType.STRING),
                             (text, pattern) -> matches((String) text, (String) pattern));
             case IN -> membership(expr, operands);
+            case CONTAINS_ANY -> containment(expr, operands, columns);
             case CALENDAR_FLOOR -> calendarFloor(expr, operands);
             case IF ->
                     choice(
@@ -118,7 +119,11 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
     }
 
     Evaluator requireOrdered() {
-        return check(type.isOrdered(), "a type with an order");
+        return check(
+                type.isOrdered(),
+                type == ValueType.LIST
+                        ? "contains() is its only test, and a type with an order"
+                        : "a type with an order");
     }
 
     private Evaluator check(boolean holds, String needed) {
@@ -236,12 +241,30 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
     }
 
     private static Evaluator membership(Expr expr, List<Evaluator> operands) {
+        Set<Object> constants = constantsFor(operands.getFirst(), operands);
+        return unary(expr, ValueType.BOOLEAN, operands.getFirst(), constants::contains);
+    }
+
+    private static Evaluator containment(
+            Expr expr, List<Evaluator> operands, List<Column> columns) {
+        Evaluator list = operands.getFirst().require(ValueType.LIST);
+        Evaluator element =
+                computed(list.source, columns.get(list.column).element().type(), _ -> null);
+        Set<Object> constants = constantsFor(element, operands);
+        return unary(
+                expr,
+                ValueType.BOOLEAN,
+                list,
+                all -> ((List<?>) all).stream().anyMatch(constants::contains));
+    }
+
+    private static Set<Object> constantsFor(Evaluator value, List<Evaluator> operands) {
         Set<Object> constants = new TreeSet<>(Values::compare);
         for (Evaluator constant : operands.subList(1, operands.size())) {
-            operands.getFirst().requireComparable(constant);
+            value.requireComparable(constant);
             constants.add(constant.source.value);
         }
-        return unary(expr, ValueType.BOOLEAN, operands.getFirst(), constants::contains);
+        return constants;
     }
 
     private static Evaluator junction(Expr expr, List<Evaluator> operands, boolean decisive) {
@@ -265,7 +288,10 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
 
     private static Evaluator choice(
             Expr expr, Evaluator condition, Evaluator then, Evaluator otherwise) {
-        ValueType type = then.type == otherwise.type ? then.type : widest(then, otherwise);
+        ValueType type =
+                then.type == otherwise.type && then.type != ValueType.LIST
+                        ? then.type
+                        : widest(then, otherwise);
         return computed(
                 expr,
                 type,

@@ -7,8 +7,10 @@ import dev.quorate.tables.Column;
 import dev.quorate.tables.ColumnRanges;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.RowValues;
+import dev.quorate.tables.Table;
 import dev.quorate.tables.ValueType;
 import dev.quorate.tables.Values;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.ClusterFeature;
@@ -63,7 +65,8 @@ public final class Expr {
         LIKE,
         IN,
         IF,
-        CALENDAR_FLOOR
+        CALENDAR_FLOOR,
+        CONTAINS_ANY
     }
 
     /// Holds for every row.
@@ -72,10 +75,19 @@ public final class Expr {
     final Op op;
     final List<Expr> operands;
     final Object value;
+
+    /// The class in which a constant was given. It is not sent.
+    final Class<?> given;
+
     private final int depth;
     private final long operations;
 
     private Expr(Op op, List<Expr> operands, Object value) {
+        this(op, operands, value, value.getClass());
+    }
+
+    private Expr(Op op, List<Expr> operands, Object value, Class<?> given) {
+        this.given = given;
         this.op = op;
         this.operands = operands;
         this.value = value;
@@ -98,10 +110,12 @@ public final class Expr {
         return new Expr(Op.COLUMN, List.of(), name);
     }
 
-    /// A constant of an ordered [ValueType].
+    /// A constant of an ordered [ValueType], an enum constant or a `UUID`. A column of an entity
+    /// can also be compared with a time of its component's class.
     public static Expr constant(Object value) {
         Object widened =
-                Values.widen(
+                Values.ofComponent(
+                        "constant",
                         Objects.requireNonNull(value, "a constant cannot be null: use isNull()"));
         if (!ValueType.of(widened).isOrdered()) {
             throw new InvalidInput(
@@ -112,15 +126,17 @@ public final class Expr {
         if (widened instanceof String text) {
             InvalidInput.requireUnicode("constant", text);
         }
-        if (widened instanceof BigDecimal number
-                && Math.max(number.precision(), Math.abs((long) number.scale()))
-                        > EntityLimits.NUMBER_DIGITS) {
+        if (widened instanceof BigDecimal number && Values.isTooLong(number)) {
             throw new InvalidInput(
                     InvalidInput.Problem.OUT_OF_RANGE,
                     "constant",
                     "its digits or its scale exceed " + EntityLimits.NUMBER_DIGITS + ": round it");
         }
-        return new Expr(Op.CONSTANT, List.of(), widened);
+        return new Expr(
+                Op.CONSTANT,
+                List.of(),
+                widened,
+                value instanceof Enum<?> one ? one.getDeclaringClass() : value.getClass());
     }
 
     private Expr apply(Op next, Object... others) {
@@ -226,6 +242,24 @@ public final class Expr {
         return apply(Op.LIKE, pattern);
     }
 
+    /// Whether this string begins with a text, in which no character has a special meaning. An
+    /// index serves it, and `_key` needs none.
+    public Expr startsWith(String prefix) {
+        Expr from = ge(prefix);
+        String end = ImpliedRanges.behindAllWith(prefix);
+        return end == null ? from : from.and(lt(end));
+    }
+
+    /// Whether this list column has an element.
+    public Expr contains(Object constant) {
+        return containsAny(List.of(constant));
+    }
+
+    /// Whether this list column has one of these elements.
+    public Expr containsAny(Collection<?> constants) {
+        return apply(Op.CONTAINS_ANY, constants.stream().map(Expr::constant).toArray());
+    }
+
     /// Whether it is null.
     public Expr isNull() {
         return apply(Op.IS_NULL);
@@ -267,6 +301,28 @@ public final class Expr {
     public Predicate<RowValues> test(List<Column> columns) {
         Evaluator condition = Evaluator.of(this, columns).require(ValueType.BOOLEAN);
         return row -> condition.valueOf(row) instanceof Boolean holds && holds;
+    }
+
+    /// Checks its constants against the components that the columns of a table show.
+    ///
+    /// @hidden
+    public void requireFittingConstants(Table table) {
+        TypedConstants.check(this, name -> ColumnOrigin.in(table, name));
+    }
+
+    /// Bytes that are the same in each JVM, whatever the order of a set of constants.
+    ///
+    /// @hidden
+    public Bytes identity() {
+        List<Bytes> parts = new ArrayList<>(operands.stream().map(Expr::identity).toList());
+        if (op == Op.IN || op == Op.CONTAINS_ANY) {
+            parts.subList(1, parts.size()).sort(Bytes::compareUnsigned);
+        } else if (op == Op.AND || op == Op.OR) {
+            parts.sort(Bytes::compareUnsigned);
+        }
+        return Values.write(new BytesWriter().choice(OPS, op), Values.canonical(value))
+                .list(parts)
+                .finish();
     }
 
     /// The ranges in which columns lie where this condition holds.

@@ -3,6 +3,7 @@ package dev.quorate.tables.relation;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.ColumnRanges;
 import dev.quorate.tables.ColumnRanges.Range;
+import dev.quorate.tables.ValueType;
 import dev.quorate.tables.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,16 +19,18 @@ final class ImpliedRanges {
     static List<ColumnRanges> of(Expr condition, List<Column> columns) {
         List<ColumnRanges> all = new ArrayList<>();
         for (String name : condition.columns()) {
-            List<Range> ranges = of(Expr.column(name), condition);
+            int position = Column.indexOf(columns, name);
+            List<Range> ranges = of(columns.get(position), condition);
             if (ranges != null) {
-                all.add(new ColumnRanges(Column.indexOf(columns, name), ranges));
+                all.add(new ColumnRanges(position, ranges));
             }
         }
         return all;
     }
 
     /// Null for any value.
-    private static @Nullable List<Range> of(Expr column, Expr condition) {
+    private static @Nullable List<Range> of(Column declared, Expr condition) {
+        Expr column = Expr.column(declared.name());
         List<Expr> operands = condition.operands;
         if (condition.equals(column)) {
             return List.of(new Range(true, true));
@@ -35,15 +38,18 @@ final class ImpliedRanges {
         if (condition.op == Expr.Op.AND) {
             List<Range> common = null;
             for (Expr part : operands) {
-                List<Range> next = of(column, part);
-                common = common == null ? next : next == null ? common : both(common, next);
+                List<Range> next = of(declared, part);
+                common =
+                        common == null
+                                ? next
+                                : next == null ? common : both(declared, common, next);
             }
             return common;
         }
         if (condition.op == Expr.Op.OR) {
             List<Range> any = new ArrayList<>();
             for (Expr part : operands) {
-                List<Range> some = of(column, part);
+                List<Range> some = of(declared, part);
                 if (some == null) {
                     return null;
                 }
@@ -58,7 +64,7 @@ final class ImpliedRanges {
         }
         Object constant = operands.getLast().value;
         return switch (condition.op) {
-            case EQ, IN ->
+            case EQ, IN, CONTAINS_ANY ->
                     operands.stream().skip(1).map(one -> new Range(one.value, one.value)).toList();
             case LT, LE -> List.of(new Range(null, constant));
             case GT, GE -> List.of(new Range(constant, null));
@@ -68,18 +74,33 @@ final class ImpliedRanges {
     }
 
     private static @Nullable List<Range> startingWith(String prefix) {
-        int last = prefix.length() - 1;
-        return last < 0 || prefix.charAt(last) == Character.MAX_VALUE
-                ? null
-                : List.of(
-                        new Range(
-                                prefix,
-                                prefix.substring(0, last) + (char) (prefix.charAt(last) + 1)));
+        return prefix.isEmpty() ? null : List.of(new Range(prefix, behindAllWith(prefix)));
+    }
+
+    /// The least valid text that follows all texts with a prefix; null for none. Strings are in the
+    /// order of UTF-16, which has the supplementary characters between U+D7FF and U+E000.
+    static @Nullable String behindAllWith(String prefix) {
+        int end = prefix.length();
+        while (end > 0 && prefix.charAt(end - 1) == Character.MAX_VALUE) {
+            end--;
+        }
+        if (end == 0) {
+            return null;
+        }
+        int last = prefix.codePointBefore(end);
+        int next =
+                switch (last) {
+                    case Character.MIN_SURROGATE - 1 -> Character.MIN_SUPPLEMENTARY_CODE_POINT;
+                    case Character.MAX_CODE_POINT -> Character.MAX_SURROGATE + 1;
+                    default -> last + 1;
+                };
+        return prefix.substring(0, end - Character.charCount(last)) + Character.toString(next);
     }
 
     /// Ranges whose bounds cross stay, and hold no value.
-    static List<Range> both(List<Range> left, List<Range> right) {
-        if ((long) left.size() * right.size() > PAIRS_MAX) {
+    static List<Range> both(Column column, List<Range> left, List<Range> right) {
+        // two elements of a list may meet the two conditions
+        if (column.type() == ValueType.LIST || (long) left.size() * right.size() > PAIRS_MAX) {
             return left.size() < right.size() ? left : right;
         }
         return left.stream()

@@ -68,6 +68,26 @@ sealed interface PlanNode {
     record Sort(PlanNode input, List<SortKey> keys, long limit, @Nullable Tuple after)
             implements PlanNode {
         static final long UNLIMITED = Long.MAX_VALUE;
+
+        /// The same step on an input with fewer or more columns, whose names differ. It must keep
+        /// those that decide the order.
+        Sort over(PlanNode other) {
+            List<String> before = input.columns().stream().map(Column::name).toList();
+            List<Column> columns = other.columns();
+            Tuple last = after;
+            return new Sort(
+                    other,
+                    keys,
+                    limit,
+                    last == null
+                            ? null
+                            : Tuple.copyOf(
+                                    i -> {
+                                        int at = before.indexOf(columns.get(i).name());
+                                        return at < 0 ? null : last.get(at);
+                                    },
+                                    columns.size()));
+        }
     }
 
     /// The part of an aggregation that a [Group] does.

@@ -21,6 +21,7 @@ record PlanRunner(BiFunction<PlanNode, Pushdown, RowProducer> leaves, Budget bud
                 mask.intersection(scan.vshards()),
                 needed.filterOf(scan),
                 needed.ranges(),
+                needed.first(),
                 budget);
     }
 
@@ -52,7 +53,11 @@ record PlanRunner(BiFunction<PlanNode, Pushdown, RowProducer> leaves, Budget bud
                                     needed.below(join, 0),
                                     probed -> rows -> run(join.left(), probed, rows),
                                     rows -> run(join.right(), needed.below(join, 1), rows));
-            case PlanNode.Sort sort -> new RowSorter(sort, budget).run(rowsOf(sort.input()), out);
+            case PlanNode.Sort sort -> {
+                RowSorter sorter = new RowSorter(sort, budget);
+                sorter.run(
+                        rows -> run(sort.input(), Pushdown.NONE.with(sorter.needed()), rows), out);
+            }
             case PlanNode.Group group -> {
                 switch (group.phase()) {
                     case PARTIAL ->

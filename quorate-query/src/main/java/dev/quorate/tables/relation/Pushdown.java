@@ -2,6 +2,7 @@ package dev.quorate.tables.relation;
 
 import dev.quorate.tables.Column;
 import dev.quorate.tables.ColumnRanges;
+import dev.quorate.tables.FirstRows;
 import dev.quorate.tables.ScanFilter;
 import dev.quorate.tables.ScanFilter.IntegerTest;
 import dev.quorate.tables.Table;
@@ -21,8 +22,14 @@ import org.jspecify.annotations.Nullable;
 /// Predicate pushdown: conditions on the columns of a step, which a later step will check (ADR 88).
 /// The step may therefore leave out rows that fail one. Null fails all of them, so this also holds
 /// below an outer join.
-record Pushdown(List<Among> strings, List<IntegerTest> integers, List<ColumnRanges> ranges) {
-    static final Pushdown NONE = new Pushdown(List.of(), List.of(), List.of());
+///
+/// @param first of a sort with a limit; it passes only filters and projections
+record Pushdown(
+        List<Among> strings,
+        List<IntegerTest> integers,
+        List<ColumnRanges> ranges,
+        FirstRows first) {
+    static final Pushdown NONE = new Pushdown(List.of(), List.of(), List.of(), FirstRows.ANY);
 
     /// A string column has one of these values.
     record Among(int column, Set<String> values) {}
@@ -75,9 +82,10 @@ record Pushdown(List<Among> strings, List<IntegerTest> integers, List<ColumnRang
             }
             case PlanNode.Join join -> {
                 int leftWidth = join.left().columns().size();
-                yield moved(at -> side == 1 ? at - leftWidth : at < leftWidth ? at : -1);
+                yield with(FirstRows.ANY)
+                        .moved(at -> side == 1 ? at - leftWidth : at < leftWidth ? at : -1);
             }
-            case PlanNode.Union _ -> this;
+            case PlanNode.Union _ -> with(FirstRows.ANY);
             // a row that is left out would change an aggregate, or make room below a limit
             case PlanNode.Group _, PlanNode.Sort _ -> NONE;
             case PlanNode.Scan _, PlanNode.Input _ -> throw new IllegalArgumentException("a leaf");
@@ -86,7 +94,11 @@ record Pushdown(List<Among> strings, List<IntegerTest> integers, List<ColumnRang
 
     /// Adds a condition, which is tested first.
     Pushdown with(IntegerTest test) {
-        return new Pushdown(strings, PlanNode.concat(List.of(test), integers), ranges);
+        return new Pushdown(strings, PlanNode.concat(List.of(test), integers), ranges, first);
+    }
+
+    Pushdown with(FirstRows order) {
+        return new Pushdown(strings, integers, ranges, order);
     }
 
     /// @param positions the new position of each column; negative to drop its conditions
@@ -105,7 +117,19 @@ record Pushdown(List<Among> strings, List<IntegerTest> integers, List<ColumnRang
                         .map(one ->
                                 new ColumnRanges(positions.applyAsInt(one.column()), one.ranges()))
                         .filter(one -> one.column() >= 0)
-                        .toList());
+                        .toList(),
+                new FirstRows(
+                        first.keys().stream()
+                                .map(one ->
+                                        new FirstRows.Key(
+                                                positions.applyAsInt(one.column()),
+                                                one.position(),
+                                                one.isDescending()))
+                                .takeWhile(one -> one.column() >= 0)
+                                .toList(),
+                        first.limit(),
+                        first.after(),
+                        first.last()));
     }
 
     private Pushdown and(Expr condition, List<Column> columns) {
@@ -127,14 +151,18 @@ record Pushdown(List<Among> strings, List<IntegerTest> integers, List<ColumnRang
         }
         Map<Integer, List<ColumnRanges.Range>> byColumn = new TreeMap<>();
         for (ColumnRanges one : PlanNode.concat(ranges, condition.impliedRanges(columns))) {
-            byColumn.merge(one.column(), one.ranges(), ImpliedRanges::both);
+            byColumn.merge(
+                    one.column(),
+                    one.ranges(),
+                    (left, right) -> ImpliedRanges.both(columns.get(one.column()), left, right));
         }
         return new Pushdown(
                 moreStrings,
                 moreIntegers,
                 byColumn.entrySet().stream()
                         .map(one -> new ColumnRanges(one.getKey(), one.getValue()))
-                        .toList());
+                        .toList(),
+                first);
     }
 
     /// The strings that a column can have where a condition holds; null for any value.

@@ -5,7 +5,10 @@ import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Column;
+import dev.quorate.tables.EntitySource;
 import dev.quorate.tables.InvalidInput;
+import dev.quorate.tables.Page;
+import dev.quorate.tables.PageToken;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.Table;
 import dev.quorate.types.VShardId;
@@ -18,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Rows that are computed from tables. Immutable: each method returns a new relation, and nothing
 /// runs before [#list], [#stream], [#single] or [#count].
@@ -42,6 +46,8 @@ public final class Relation {
     private Relation(PlanNode plan) {
         this.plan = plan;
         columns = plan.columns();
+        plan.expressions()
+                .forEach(one -> TypedConstants.check(one, name -> ColumnOrigin.below(plan, name)));
     }
 
     /// All rows of a table, with their keys in the column `_key`.
@@ -84,6 +90,7 @@ public final class Relation {
     /// constants are the cheapest.
     public Relation where(Expr condition) {
         var _ = condition.test(columns);
+        TypedConstants.check(condition, name -> ColumnOrigin.of(plan, name));
         return new Relation(
                 plan instanceof PlanNode.Sort sort && sort.limit() == PlanNode.Sort.UNLIMITED
                         ? sort.on(List.of(new PlanNode.Filter(sort.input(), condition)))
@@ -228,7 +235,33 @@ public final class Relation {
     /// Only the rows that follow a row of this sorted relation: the next page. The relation must
     /// have the sorted columns, and the `_key` of each table or the keys of its groups.
     public Relation after(Row last) {
-        return new Relation(NextPage.of(plan, last));
+        return new Relation(new NextPage(plan).after(last));
+    }
+
+    /// Runs the query for one page of its order; without one, of the order by the row's key. No row
+    /// is repeated or skipped, unless its sorted values change between two pages. The relation
+    /// needs the same columns as for [#after].
+    ///
+    /// @param rows at most 5,000; it may differ from page to page
+    /// @param token [Page#next] of the page before; null or empty for the first one
+    /// @throws InvalidInput if the token is damaged, or of a query with other constants or another
+    ///   order. So compute a bound such as "a week ago" once for all pages
+    public Page<Row> page(Queries queries, int rows, @Nullable String token) {
+        InvalidInput.requireRange("rows of a page", rows, 1, PageToken.PAGE_ROWS_MAX);
+        if (plan.core() instanceof PlanNode.Sort sort && sort.limit() != PlanNode.Sort.UNLIMITED) {
+            throw new InvalidInput(
+                    InvalidInput.Problem.OUT_OF_RANGE,
+                    "page",
+                    "it takes the place of limit(); remove that");
+        }
+        PlanNode first = limit(rows + 1L).plan;
+        NextPage pages = new NextPage(first);
+        List<Row> found =
+                new Relation(token == null || token.isEmpty() ? first : pages.after(token))
+                        .list(queries);
+        return found.size() <= rows
+                ? new Page<>(found, "")
+                : new Page<>(found.subList(0, rows), pages.tokenOf(found.get(rows - 1)));
     }
 
     /// The first rows of the order; without one, of the order by the row's key.
@@ -256,7 +289,9 @@ public final class Relation {
 
     /// Runs the query. The stream must be closed.
     public Stream<Row> stream(Queries queries) {
-        return RelationRun.start(plan, queries).map(values -> new Row(columns, values));
+        ColumnOrigin record = ColumnOrigin.of(plan, EntitySource.RECORD.name());
+        EntitySource source = record == null ? null : record.source();
+        return RelationRun.start(plan, queries).map(values -> new Row(source, columns, values));
     }
 
     /// Runs the query, whose rows must fit into 64 MiB.

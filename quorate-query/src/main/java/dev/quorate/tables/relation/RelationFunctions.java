@@ -4,6 +4,7 @@ import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.Partition;
+import dev.quorate.query.Precondition;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Round;
 import dev.quorate.query.ScanOperation;
@@ -11,6 +12,7 @@ import dev.quorate.service.Codec;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.Scannable;
+import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
 import dev.quorate.tables.Values;
 import dev.quorate.types.BytesReader;
@@ -78,9 +80,22 @@ public final class RelationFunctions {
 
     static final ScanOperation<Scannable, PlanNode, Tuple> SCAN = new Listing();
 
+    /// Fails on a replica whose program lacks a table or a column.
+    static final Precondition<Scannable, List<Table>> HAS_COLUMNS =
+            new Precondition<>(
+                    "quorate.relation.columns",
+                    Scannable.class,
+                    Formats.of(
+                            (out, tables) -> Formats.writeAll(out, tables, one -> one.writeTo(out)),
+                            in -> Formats.readAll(in, Table::read)),
+                    (view, tables, budget) ->
+                            tables.forEach(table -> {
+                                var _ = view.scan(table, VShardSet.NONE, budget);
+                            }));
+
     /// All of them.
     public static final List<QueryFunction<?, ?>> ALL =
-            List.of(GATHER, STAGE, SCAN, PlacementCheck.PLACED);
+            List.of(GATHER, STAGE, SCAN, PlacementCheck.PLACED, HAS_COLUMNS);
 
     private RelationFunctions() {}
 

@@ -1,8 +1,10 @@
 package dev.quorate.tables.relation;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
 import dev.quorate.query.QueryFailure;
+import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
@@ -15,12 +17,31 @@ import org.jspecify.annotations.Nullable;
 final class RelationRun {
     private RelationRun() {}
 
-    static Stream<Tuple> start(PlanNode whole, Queries asked) {
+    static Stream<Tuple> start(PlanNode plan, Queries queries) {
+        try {
+            return run(plan, queries);
+        } catch (RejectedException refused) {
+            RecordFallback fallback =
+                    refused.outcome().code() == Outcome.Code.UNSUPPORTED
+                            ? RecordFallback.of(plan)
+                            : null;
+            if (fallback == null) {
+                throw refused;
+            }
+            return run(fallback.plan(), queries).map(fallback::complete);
+        }
+    }
+
+    private static Stream<Tuple> run(PlanNode whole, Queries asked) {
         whole.all().flatMap(PlanNode::expressions).forEach(one -> one.requireSupported(asked));
         PlanNode plan = Pushdown.narrowScans(PlacementCheck.widen(ColumnPruning.of(whole), asked));
+        List<Table> tables = scansOf(plan).map(PlanNode.Scan::table).toList();
+        tables.forEach(table -> table.requireSupported(asked));
         Queries queries =
                 Relation.narrow(
-                        asked,
+                        tables.stream().anyMatch(table -> table.source() != null)
+                                ? asked.requiring(RelationFunctions.HAS_COLUMNS, tables)
+                                : asked,
                         plan.all()
                                 .map(node ->
                                         node instanceof PlanNode.Scan scan
@@ -45,12 +66,12 @@ final class RelationRun {
                         job -> new JobPlanner(job, queries.clusterVersion()).run(plan));
     }
 
+    private static Stream<PlanNode.Scan> scansOf(PlanNode plan) {
+        return plan.all().filter(PlanNode.Scan.class::isInstance).map(PlanNode.Scan.class::cast);
+    }
+
     private static List<String> tablesOf(PlanNode plan) {
-        return plan.all()
-                .filter(PlanNode.Scan.class::isInstance)
-                .map(scan -> ((PlanNode.Scan) scan).table().name())
-                .distinct()
-                .toList();
+        return scansOf(plan).map(scan -> scan.table().name()).distinct().toList();
     }
 
     /// Gathers the lowest aggregation or limit, and runs the steps above it here; null if that
@@ -64,7 +85,9 @@ final class RelationRun {
                 lowest instanceof PlanNode.Group group
                         ? group.as(PlanNode.Phase.PARTIAL, group.input())
                         : lowest;
-        RelationFunctions.SmallResult gathered = queries.gather(RelationFunctions.GATHER, remote);
+        RelationFunctions.SmallResult gathered =
+                (isPageOfIndex(lowest) ? queries.undivided() : queries)
+                        .gather(RelationFunctions.GATHER, remote);
         if (gathered.isTooLarge()) {
             return null;
         }
@@ -79,6 +102,15 @@ final class RelationRun {
             throw new RejectedException(failure.outcome());
         }
         return rows;
+    }
+
+    /// Each part of a divided query would read a whole page.
+    private static boolean isPageOfIndex(PlanNode step) {
+        ColumnOrigin first =
+                step instanceof PlanNode.Sort sort && !sort.keys().isEmpty()
+                        ? ColumnOrigin.of(sort, sort.keys().getFirst().column())
+                        : null;
+        return first != null && first.source().isIndexed(first.column());
     }
 
     private static boolean isLowest(PlanNode node) {

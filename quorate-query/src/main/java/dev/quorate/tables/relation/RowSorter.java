@@ -3,6 +3,7 @@ package dev.quorate.tables.relation;
 import dev.quorate.query.Budget;
 import dev.quorate.query.MergedIterator;
 import dev.quorate.query.SpillBuffer;
+import dev.quorate.tables.FirstRows;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.Tuple;
 import dev.quorate.tables.Values;
@@ -12,6 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 
 /// Runs a [PlanNode.Sort] within a memory budget: with a heap for a small limit, otherwise by
@@ -25,6 +27,7 @@ final class RowSorter {
     private final int width;
     private final Comparator<RowValues> order;
     private final Reservation memory;
+    private final PriorityQueue<Tuple> best;
 
     RowSorter(PlanNode.Sort step, Budget budget) {
         this.step = step;
@@ -32,6 +35,30 @@ final class RowSorter {
         width = step.columns().size();
         order = SortKey.order(step.keys(), step.columns());
         memory = new Reservation(budget);
+        best = new PriorityQueue<>(order.reversed());
+    }
+
+    private boolean usesHeap() {
+        return step.limit() <= Math.min(TOP_MAX, budget.bytesMax() >> 12);
+    }
+
+    /// Tells the scan below which rows can still be in the result.
+    FirstRows needed() {
+        int[] positions = SortKey.positions(step.keys(), step.columns());
+        return !usesHeap()
+                ? FirstRows.ANY
+                : new FirstRows(
+                        IntStream.range(0, positions.length)
+                                .mapToObj(i ->
+                                        new FirstRows.Key(
+                                                positions[i],
+                                                positions[i],
+                                                i < step.keys().size()
+                                                        && step.keys().get(i).isDescending()))
+                                .toList(),
+                        step.limit(),
+                        step.after(),
+                        () -> best.size() < step.limit() ? null : best.element());
     }
 
     void run(RowProducer input, Consumer<RowValues> out) {
@@ -46,7 +73,7 @@ final class RowSorter {
                                     }
                                 });
         try (memory) {
-            if (step.limit() <= Math.min(TOP_MAX, budget.bytesMax() >> 12)) {
+            if (usesHeap()) {
                 top(rows, out);
             } else {
                 sort(rows, out);
@@ -55,7 +82,6 @@ final class RowSorter {
     }
 
     private void top(RowProducer rows, Consumer<RowValues> out) {
-        PriorityQueue<Tuple> best = new PriorityQueue<>(order.reversed());
         rows.forEach(row -> {
             if (best.size() < step.limit() || order.compare(row, best.element()) < 0) {
                 Tuple kept = Tuple.copyOf(row, width);

@@ -36,6 +36,14 @@ final class BestHits {
         return isFull() ? best.element().score() : Double.POSITIVE_INFINITY;
     }
 
+    /// Whether a row would be kept. It reads at most the key, so that equal scores cost no rows.
+    boolean admits(RowValues row, double score) {
+        return score < worst()
+                || (score == worst()
+                        && (!isFull()
+                                || String.valueOf(row.get(0)).compareTo(best.element().key()) < 0));
+    }
+
     void offer(RowValues row, double score) {
         if (++offered % ROWS_PER_CHECK == 0) {
             budget.check();

@@ -9,7 +9,10 @@ public final class SearchFunctions {
     /// All of them.
     public static final List<QueryFunction<?, ?>> ALL =
             Stream.<QueryFunction<?, ?>>concat(
-                            Stream.of(TextStatistics.COUNT),
+                            Stream.of(
+                                    TextStatistics.COUNT,
+                                    TextStatistics.COUNT_EACH,
+                                    BoxSearch.OPERATION),
                             Stream.of(Text.SCORE, Vectors.EXACT, Vectors.HNSW, Spatial.FIND)
                                     .flatMap(SearchOperation::functions))
                     .toList();

@@ -63,8 +63,9 @@ final class SearchOperation<V> implements ScanOperation<V, SearchRequest, List<H
     }
 
     List<Hit> ask(Queries queries, SearchRequest request) {
-        request.filter().requireSupported(queries);
-        return orStreamed(queries, () -> queries.gather(gather, request), _ -> request);
+        request.requireSupported(queries);
+        return request.received(
+                orStreamed(queries, () -> queries.gather(gather, request), _ -> request));
     }
 
     /// The same in a job, whose earlier rounds give the request.

@@ -1,5 +1,6 @@
 package dev.quorate.tables.search;
 
+import dev.quorate.node.Queries;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.service.Codec;
@@ -80,6 +81,22 @@ record SearchRequest(
     SearchRequest(
             Table table, int position, int fetched, Expr filter, int count, Bytes parameters) {
         this(table, position, fetched, filter, count, parameters, new TopScores(count));
+    }
+
+    /// Refuses a search that some node of the cluster cannot read.
+    void requireSupported(Queries queries) {
+        filter.requireSupported(queries);
+        table.requireSupported(queries);
+    }
+
+    /// The hits as the caller gets them: their rows know their table.
+    List<Hit> received(List<Hit> hits) {
+        return hits.stream()
+                .map(hit ->
+                        new Hit(
+                                new Row(table.source(), hit.row().columns(), hit.row().values()),
+                                hit.score()))
+                .toList();
     }
 
     Column column() {

@@ -28,7 +28,7 @@ record Selection(Table table, Column column, Expr filter, List<String> fetched) 
     private static String factoryOf(Column.Search search) {
         return switch (search) {
             case NONE -> "Column.of";
-            case WORDS, ENGLISH -> "Column.text or Column.englishText";
+            case WORDS, ENGLISH, FOLDED -> "Column.text, Column.englishText or Column.foldedText";
             case EUCLIDEAN, COSINE, DOT_PRODUCT -> "Column.vector";
             case BOXES -> "Column.shape";
         };
@@ -36,6 +36,7 @@ record Selection(Table table, Column column, Expr filter, List<String> fetched) 
 
     Selection where(Expr condition) {
         var _ = condition.test(table.columns());
+        condition.requireFittingConstants(table);
         return new Selection(table, column, filter.and(condition), fetched);
     }
 
@@ -53,9 +54,14 @@ record Selection(Table table, Column column, Expr filter, List<String> fetched) 
 
     /// The request for this selection; its table has the fetched columns first.
     SearchRequest request(int count, Bytes parameters) {
+        return request(count, parameters, List.of());
+    }
+
+    /// The same with further columns in its table.
+    SearchRequest request(int count, Bytes parameters, List<String> others) {
         Table read =
                 table.only(
-                        Stream.of(fetched, List.of(column.name()), filter.columns())
+                        Stream.of(fetched, List.of(column.name()), others, filter.columns())
                                 .flatMap(Collection::stream)
                                 .distinct()
                                 .toList());

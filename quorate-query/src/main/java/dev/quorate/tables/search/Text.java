@@ -18,7 +18,8 @@ import org.apache.lucene.analysis.TokenStream;
 import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
 
 /// Searches a text column by BM25. A first round counts statistics, and a second one scores on the
-/// same views, so the scores are those of one fresh index of all rows. Immutable.
+/// same views, so the scores are those of one fresh index of all rows. For what users type, see
+/// [SearchBox]. Immutable.
 public final class Text {
     private static final int WORDS_MAX = 1_000;
 
@@ -34,7 +35,13 @@ public final class Text {
 
     /// Searches this column.
     public static Text of(Table table, String column) {
-        return new Text(Selection.of(table, column, Column.Search.WORDS, Column.Search.ENGLISH));
+        return new Text(
+                Selection.of(
+                        table,
+                        column,
+                        Column.Search.WORDS,
+                        Column.Search.ENGLISH,
+                        Column.Search.FOLDED));
     }
 
     /// Returns only rows for which a condition holds; the statistics still cover all rows.
@@ -55,8 +62,8 @@ public final class Text {
         Map<Bytes, Integer> words = analyze(text);
         InvalidInput.requireRange("different words", words.size(), 0, WORDS_MAX);
         List<Bytes> terms = List.copyOf(words.keySet());
-        selection.filter().requireSupported(queries);
         SearchRequest statistics = selection.request(count, new BytesWriter().list(terms).finish());
+        statistics.requireSupported(queries);
         List<Hit> negated =
                 SCORE.ask(
                         queries.prefetching(TextStatistics.COUNT, statistics),
@@ -74,7 +81,9 @@ public final class Text {
                             }
                             return selection.request(count, out.finish());
                         });
-        return negated.stream().map(hit -> new Hit(hit.row(), -hit.score())).toList();
+        return statistics.received(negated).stream()
+                .map(hit -> new Hit(hit.row(), -hit.score()))
+                .toList();
     }
 
     /// The terms of a text, and how often each occurs.

@@ -1,6 +1,7 @@
 package dev.quorate.tables.search;
 
 import dev.quorate.query.Budget;
+import dev.quorate.tables.ColumnRanges;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.RowValues;
 import dev.quorate.types.BytesReader;
@@ -60,6 +61,7 @@ final class TextScorer {
     private final BestHits hits;
     private final Budget budget;
     private final Predicate<RowValues> filter;
+    private final List<ColumnRanges> ranges;
     private final CollectionStatistics collection;
 
     /// The strongest first.
@@ -74,6 +76,7 @@ final class TextScorer {
         this.hits = hits;
         this.budget = budget;
         filter = request.filter().test(request.table().columns());
+        ranges = request.ranges();
         BytesReader in = new BytesReader(request.parameters());
         long rows = in.i64();
         collection = new CollectionStatistics(request.field(), rows, rows, in.i64(), rows);
@@ -146,12 +149,12 @@ final class TextScorer {
                     candidates += rows.cost();
                 }
                 if (candidates > CANDIDATES_MAX) {
-                    scoreInBulk(view.documents(segment, request.table(), mask));
+                    scoreInBulk(view.candidates(segment, request.table(), mask, ranges));
                     return;
                 }
             }
             if (candidates > 0) {
-                scoreEach(essential, view.documents(segment, request.table(), mask));
+                scoreEach(essential, view.candidates(segment, request.table(), mask, ranges));
             }
         }
 
@@ -211,7 +214,7 @@ final class TextScorer {
                     row = view.rows(segment, request.table());
                 }
                 row.moveTo(document);
-                if (filter.test(row)) {
+                if (hits.admits(row, -score) && filter.test(row)) {
                     hits.offer(row, -score);
                     request.top().add(score);
                 }

@@ -3,6 +3,7 @@ package dev.quorate.tables.search;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;
+import dev.quorate.service.Codec;
 import dev.quorate.tables.Indexed;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -31,19 +32,33 @@ import org.jspecify.annotations.Nullable;
 /// The statistics of BM25 over the live rows within a mask. Lucene's own include deleted rows, and
 /// those of vShards that another group counts.
 final class TextStatistics {
+    private static final Codec<List<Long>> COUNTS =
+            Formats.of(
+                    (out, counts) -> Formats.writeAll(out, counts, out::i64),
+                    in -> Formats.readAll(in, BytesReader::i64));
+
     /// The rows with any term, all their terms, and then the rows with each term of the query.
     static final GatherOperation<Indexed, SearchRequest, List<Long>> COUNT =
             GatherOperation.of(
                     "quorate.text.statistics",
                     Indexed.class,
                     SearchRequest.FORMAT,
-                    Formats.of(
-                            (out, counts) -> Formats.writeAll(out, counts, out::i64),
-                            in -> Formats.readAll(in, BytesReader::i64)),
+                    COUNTS,
                     TextStatistics::count,
+                    (_, left, right) -> sums(left, right));
+
+    /// The same for several columns.
+    static final GatherOperation<Indexed, List<SearchRequest>, List<List<Long>>> COUNT_EACH =
+            GatherOperation.of(
+                    "quorate.text.statistics.each",
+                    Indexed.class,
+                    listOf(SearchRequest.FORMAT),
+                    listOf(COUNTS),
+                    (view, mask, requests, budget) ->
+                            requests.stream().map(one -> count(view, mask, one, budget)).toList(),
                     (_, left, right) ->
                             IntStream.range(0, left.size())
-                                    .mapToObj(i -> left.get(i) + right.get(i))
+                                    .mapToObj(i -> sums(left.get(i), right.get(i)))
                                     .toList());
 
     /// By segment and field; an entry ends with its segment.
@@ -92,6 +107,16 @@ final class TextStatistics {
     }
 
     private TextStatistics() {}
+
+    private static <T> Codec<List<T>> listOf(Codec<T> items) {
+        return Formats.of(
+                (out, all) -> out.list(all.stream().map(items::encode).toList()),
+                in -> in.list().stream().map(items::decode).toList());
+    }
+
+    private static List<Long> sums(List<Long> left, List<Long> right) {
+        return IntStream.range(0, left.size()).mapToObj(i -> left.get(i) + right.get(i)).toList();
+    }
 
     private static List<Long> count(
             Indexed group, VShardSet mask, SearchRequest request, Budget budget) {

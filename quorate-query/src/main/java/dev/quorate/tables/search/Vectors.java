@@ -119,7 +119,7 @@ public final class Vectors {
             case EUCLIDEAN -> Math.sqrt(difference);
             case COSINE -> 1 - product / Math.sqrt(leftSquare * rightSquare);
             case DOT_PRODUCT -> -product;
-            case NONE, WORDS, ENGLISH, BOXES ->
+            case NONE, WORDS, ENGLISH, FOLDED, BOXES ->
                     throw new IllegalArgumentException(metric + " is no metric");
         };
     }

@@ -1,0 +1,30 @@
+package dev.quorate.indexes.replica;
+
+import dev.quorate.tables.InvalidInput;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The function of a computed column.
+///
+/// @param codeHash see [CodeIdentity#ofFunction]
+record Computation(String column, Function<Object, ?> function, long codeHash)
+        implements ColumnContent {
+    @Override
+    public Set<Class<?>> shown() {
+        return Set.of(Object.class);
+    }
+
+    @Override
+    public @Nullable Object in(Object root) {
+        try {
+            Object result = function.apply(root);
+            return result instanceof Optional<?> optional ? optional.orElse(null) : result;
+        } catch (Exception | AssertionError | LinkageError | StackOverflowError failure) {
+            // Kotlin throws checked exceptions, too
+            throw new InvalidInput(
+                    InvalidInput.Problem.WRONG_TYPE, column, "its function has thrown " + failure);
+        }
+    }
+}

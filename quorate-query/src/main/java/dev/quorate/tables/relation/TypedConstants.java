@@ -1,0 +1,107 @@
+package dev.quorate.tables.relation;
+
+import dev.quorate.tables.InvalidInput;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Refuses constants that a column of entities can hold, but never means: a misspelt name of an
+/// enum constant, or an instant beside a column of days. Both would silently give wrong rows.
+final class TypedConstants {
+    private static final Set<Class<?>> INSTANTS =
+            Set.of(Instant.class, OffsetDateTime.class, ZonedDateTime.class);
+    private static final Set<Class<?>> OTHER_TIMES =
+            Set.of(LocalDate.class, LocalDateTime.class, Duration.class);
+    private static final Set<Expr.Op> EQUALITIES =
+            Set.of(Expr.Op.EQ, Expr.Op.NE, Expr.Op.IN, Expr.Op.CONTAINS_ANY);
+    private static final Set<Expr.Op> ORDERS =
+            Set.of(Expr.Op.LT, Expr.Op.LE, Expr.Op.GT, Expr.Op.GE);
+
+    private TypedConstants() {}
+
+    /// @param origins by the names of the columns
+    static void check(Expr expr, Function<String, @Nullable ColumnOrigin> origins) {
+        expr.operands.forEach(operand -> check(operand, origins));
+        List<Expr> constants =
+                expr.operands.stream().filter(one -> one.op == Expr.Op.CONSTANT).toList();
+        if (constants.isEmpty() || expr.op == Expr.Op.IF) {
+            return;
+        }
+        Set<Class<?>> classes = new HashSet<>();
+        for (String name : expr.columns()) {
+            ColumnOrigin origin = origins.apply(name);
+            classes.addAll(origin == null ? Set.of() : origin.classes());
+        }
+        boolean isColumn = expr.operands.stream().anyMatch(one -> one.op == Expr.Op.COLUMN);
+        boolean isEnum = isColumn && !classes.isEmpty() && classes.stream().allMatch(Class::isEnum);
+        Set<String> names = isEnum ? namesIn(classes) : Set.of();
+        for (Expr constant : constants) {
+            if (INSTANTS.contains(constant.given) || OTHER_TIMES.contains(constant.given)) {
+                requireSameTime(expr, constant.given, classes);
+            } else if (constant.given.isEnum() && ORDERS.contains(expr.op)) {
+                throw refused(
+                        expr, "enum constants are compared by name, not by position; use in()");
+            } else if (isEnum && constant.given.isEnum() && !classes.contains(constant.given)) {
+                throw refused(
+                        expr,
+                        "the column has no " + constant.given.getSimpleName() + ", only " + names);
+            } else if (isEnum
+                    && EQUALITIES.contains(expr.op)
+                    && !names.contains(constant.value.toString())) {
+                throw refused(expr, "there is no constant " + constant.value + ", only " + names);
+            }
+        }
+    }
+
+    private static Set<String> namesIn(Set<Class<?>> enums) {
+        Set<String> names = new TreeSet<>();
+        for (Class<?> type : enums) {
+            for (Object constant : type.getEnumConstants()) {
+                names.add(((Enum<?>) constant).name());
+            }
+        }
+        return names;
+    }
+
+    private static void requireSameTime(Expr expr, Class<?> given, Set<Class<?>> classes) {
+        boolean hasInstants = classes.stream().anyMatch(INSTANTS::contains);
+        // such as the difference of two times
+        boolean takesSpans =
+                (hasInstants || classes.contains(LocalDateTime.class))
+                        && (expr.op == Expr.Op.PLUS
+                                || expr.op == Expr.Op.MINUS
+                                || expr.operands.stream()
+                                        .noneMatch(one -> one.op == Expr.Op.COLUMN));
+        if (!classes.contains(given)
+                && !classes.contains(Object.class)
+                && !(hasInstants && INSTANTS.contains(given))
+                && !(takesSpans && given == Duration.class)) {
+            throw refused(
+                    expr,
+                    "a constant of %s does not fit %s"
+                            .formatted(
+                                    given.getSimpleName(),
+                                    classes.isEmpty()
+                                            ? "a column of unknown unit; give a number, such as"
+                                                    + " toEpochMilli()"
+                                            : classes.stream()
+                                                            .map(Class::getSimpleName)
+                                                            .sorted()
+                                                            .toList()
+                                                    + "; give one of the component's class"));
+        }
+    }
+
+    private static InvalidInput refused(Expr expr, String detail) {
+        return new InvalidInput(InvalidInput.Problem.WRONG_TYPE, expr.toString(), detail);
+    }
+}

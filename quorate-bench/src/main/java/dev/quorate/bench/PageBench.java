@@ -33,6 +33,7 @@ import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -48,6 +49,7 @@ import java.util.stream.IntStream;
 /// a large table, and the time of a page beside PostgreSQL. Three nodes in this JVM take steady
 /// writes.
 public final class PageBench {
+    private static final int GROUPS = 16;
     private static final int SMALL = 10_000;
 
     /// The first tenant has enough rows for a hundred pages.
@@ -59,7 +61,7 @@ public final class PageBench {
     private static final int OUTSTANDING = 256;
     private static final int ROUNDS = 5;
     private static final Duration TURN = Duration.ofSeconds(3);
-    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration LIMIT = Duration.ofMinutes(1);
 
     record Ticket(String tenant, long opened, String text) {}
 
@@ -105,10 +107,12 @@ public final class PageBench {
         try (PostgresServers postgres = PostgresServers.start();
                 TestCluster cluster =
                         TestCluster.start(
-                                directory, 1, Map.of(), _ -> Entities.of(TICKET).with(TICKETS))) {
-            // the default layout
-            cluster.node(1).vshards().compact(cluster.node(1).load());
+                                directory,
+                                GROUPS,
+                                Map.of(),
+                                _ -> Entities.of(TICKET).with(TICKETS))) {
             PageBench bench = new PageBench(cluster.node(1));
+            bench.compact();
             IO.println("rows read among   newest 20   page 100   search in a tenant of 200");
             bench.countRows(SMALL);
             bench.countRows(args.length == 0 ? 1_000_000 : Integer.parseInt(args[0]));
@@ -118,6 +122,14 @@ public final class PageBench {
             System.exit(1);
         } finally {
             DurableFiles.deleteTree(directory);
+        }
+    }
+
+    /// The default layout of entities.
+    private void compact() {
+        node.vshards().compact(node.load());
+        while (Set.copyOf(node.view().groupOfVShard()).size() > 1) {
+            LockSupport.parkNanos(TURN.toNanos());
         }
     }
 

@@ -21,9 +21,9 @@ import java.util.random.RandomGenerator;
 /// Delays, queues, cancellations and retries of tasks, and tasks that end their process.
 ///
 /// Rule M14: otherwise a webhook could overtake an earlier one. Rule M15: otherwise a cancelled
-/// charge could be made. Rule M17: otherwise a task would be retried for ever. Rule M18: otherwise
-/// one task would end all nodes, again and again. Rule M19: otherwise an operator could not stop a
-/// class, or a retry of many would repeat a crash.
+/// charge could be made. Rule M17: otherwise a task would be retried indefinitely. Rule M18:
+/// otherwise one task would end all nodes, again and again. Rule M19: otherwise an operator could
+/// not stop a class, or a retry of many would repeat a crash.
 public enum TaskScenario implements CountingScenario {
     /// [Agendas] under faults and moves.
     TASKS,

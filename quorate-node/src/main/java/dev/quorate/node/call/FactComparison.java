@@ -111,7 +111,7 @@ record FactComparison(Shape stored, Shape own) {
         }
     }
 
-    /// A default that depends on the time or the machine differs without any change of its class.
+    /// A default that depends on the time differs without any change of its class.
     void checkDefault(Report report) {
         String before = ShapeFacts.in(stored, ShapeFacts.DEFAULT);
         String now = ShapeFacts.in(own, ShapeFacts.DEFAULT);
@@ -137,9 +137,13 @@ record FactComparison(Shape stored, Shape own) {
         }
         String[] old = before.split(" ", 2);
         String[] next = now.split(" ", 2);
-        if (next.length == 1
-                || (!(old[0].equals(next[0]) && Objects.equals(code, ownCode))
-                        && !old[1].equals(next[1]))) {
+        // old data certainly lacks a field of a later version, whatever has changed its default
+        boolean isAdded = stored.since() > 1 || stored.role() == Shape.Role.FACT;
+        boolean mayDiffer =
+                old[0].equals(next[0])
+                        && Objects.equals(code, ownCode)
+                        && (!isAdded || (code + before + now).contains(ShapeFacts.VARIES));
+        if (next.length == 1 || (!mayDiffer && !old[1].equals(next[1]))) {
             report.differ(
                     "is %s where stored data lacks it, and would %s now"
                             .formatted(old[1], next.length == 1 ? "be refused" : "be " + next[1]),

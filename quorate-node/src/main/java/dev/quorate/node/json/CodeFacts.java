@@ -203,7 +203,8 @@ final class CodeFacts {
         if (result == null) {
             return null;
         }
-        if (isGetter) {
+        // a getter that computes a copy is not a way into the object
+        if (isGetter && (result.isNew || result.isWithinInput() || !result.formula.usesInput())) {
             run.state().change(result, value.formula); // Jackson adds to the collection
         }
         return reader instanceof BuilderBasedDeserializer && result.createdClass() != null

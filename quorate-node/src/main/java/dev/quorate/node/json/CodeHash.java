@@ -41,8 +41,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -58,7 +56,10 @@ final class CodeHash {
 
     private static final Pattern VARYING =
             Pattern.compile(
-                    "call (now|currentTimeMillis|nanoTime|random|randomUUID|next(Int|Long|Double|Boolean)|getenv|getProperty);");
+                    "call (now|currentTimeMillis|nanoTime|random|randomUUID|next(Int|Long|Double|Boolean));");
+
+    private static final Pattern COMPARING =
+            Pattern.compile("call (compareTo|rangeTo|range|maxOf|minOf|compareValues);");
 
     private final Class<?> root;
     private final Map<Class<?>, Optional<ClassModel>> models;
@@ -69,6 +70,10 @@ final class CodeHash {
     private final Set<String> fields = new HashSet<>();
 
     private final Set<Class<?>> enums = new HashSet<>();
+
+    /// Those of which it names a constant. They count only if the code compares.
+    private final Set<Class<?>> namedEnums = new HashSet<>();
+
     private final Map<Class<?>, List<Class<?>>> subclasses;
     private boolean usesParameters;
 
@@ -227,7 +232,7 @@ final class CodeHash {
         return usesParameters;
     }
 
-    /// Whether the code reads a clock, random numbers or the environment.
+    /// Whether the code reads a clock or random numbers.
     boolean varies() {
         return bodies.stream().anyMatch(one -> VARYING.matcher(one).find());
     }
@@ -361,8 +366,28 @@ final class CodeHash {
                                 one.contains("call ordinal;")
                                         && !one.contains("$EnumSwitchMapping")
                                         && !one.contains("$SwitchMap"));
+        boolean compares = bodies.stream().anyMatch(one -> COMPARING.matcher(one).find());
         enums.forEach(type -> bodies.add(constantsOf(type, hasPositions)));
+        if (compares) {
+            namedEnums.addAll(enums);
+            namedEnums.forEach(
+                    type -> bodies.add(firstConstantsOf(type).map(Enum::name).toList().toString()));
+        }
         return this;
+    }
+
+    private static boolean isConstant(Class<?> type, String field) {
+        return type.isEnum()
+                && (field.startsWith("$")
+                        || Stream.of(type.getEnumConstants())
+                                .anyMatch(one -> ((Enum<?>) one).name().equals(field)));
+    }
+
+    /// Those with a later version do not count, so that one may be added.
+    private static Stream<Enum<?>> firstConstantsOf(Class<?> type) {
+        return Stream.of(type.getEnumConstants())
+                .<Enum<?>>map(one -> (Enum<?>) one)
+                .filter(one -> SinceVersions.ofConstant(one) == 1);
     }
 
     private void read(Used used) {
@@ -398,23 +423,19 @@ final class CodeHash {
         return List.of();
     }
 
-    /// The names and plain fields of an enum's constants. Those with a later version do not count,
-    /// so that one may be added.
+    /// The names and plain fields of an enum's constants.
     @SuppressWarnings("EnumOrdinal") // the code uses it
     private static String constantsOf(Class<?> type, boolean hasPositions) {
-        SortedSet<String> all = new TreeSet<>();
-        for (Object each : type.getEnumConstants()) {
-            Enum<?> constant = (Enum<?>) each;
-            if (SinceVersions.ofConstant(constant) == 1) {
-                all.add(
+        return firstConstantsOf(type)
+                .map(constant ->
                         constant.name()
                                 + (hasPositions ? constant.ordinal() : "")
                                 + TypeGraph.fieldsOf(type).stream()
                                         .map(field -> plainValueOf(field, constant))
-                                        .toList());
-            }
-        }
-        return all.toString();
+                                        .toList())
+                .sorted()
+                .toList()
+                .toString();
     }
 
     private static String plainValueOf(Field field, Object owner) {
@@ -457,10 +478,10 @@ final class CodeHash {
                 if (field.opcode() == Opcode.GETFIELD) {
                     fields.add(field.name().stringValue());
                 }
-                if (owner != null && owner.isEnum()) {
-                    if (field.opcode() == Opcode.GETFIELD) {
-                        enums.add(owner);
-                    }
+                if (owner != null && owner.isEnum() && field.opcode() == Opcode.GETFIELD) {
+                    enums.add(owner);
+                } else if (owner != null && isConstant(owner, field.name().stringValue())) {
+                    namedEnums.add(owner);
                 } else if (owner != null && field.opcode() == Opcode.GETSTATIC) {
                     // the table of a switch is filled after its assignment
                     boolean isTable =

@@ -14,7 +14,7 @@ record Formula(long hash, Set<Trait> traits) {
         /// It depends on a value of the JSON.
         USES_INPUT,
 
-        /// It reads a clock, random numbers or the environment.
+        /// It reads a clock or random numbers.
         VARIES,
 
         /// It has code that is not inlined, such as a lambda, and that modifies existing objects.

@@ -1,26 +1,36 @@
 package dev.quorate.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.app.cluster.FreePorts;
+import dev.quorate.client.QuorateClient;
 import dev.quorate.entities.EntityTester;
 import dev.quorate.entity.Tasks;
 import dev.quorate.examples.Shop.Stage;
 import dev.quorate.kvsim.EntitySimulation;
+import dev.quorate.listener.QuorateListener;
+import dev.quorate.message.Read;
+import dev.quorate.message.Refusal;
+import dev.quorate.node.Procedures;
 import dev.quorate.node.Quorate;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.Tuple;
 import dev.quorate.tables.search.Hit;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -146,6 +156,48 @@ class ShopTest {
                                                     .items())
                                     .extracting(Hit::key)
                                     .containsExactly("apple"));
+        }
+    }
+
+    record Cheapest(String token) implements Read<Listed> {}
+
+    record Listed(List<String> items, String next) {}
+
+    @Test
+    @Tag("full")
+    void aClientContinuesAPageAndIsRefusedADamagedToken(@TempDir Path directory)
+            throws IOException {
+        Procedures procedures =
+                Procedures.of()
+                        .query(
+                                Cheapest.class,
+                                (node, cheapest) -> {
+                                    var page =
+                                            ShopQueries.cheapest(node.queries(), cheapest.token())
+                                                    .map(Row::key);
+                                    return new Listed(page.items(), page.next());
+                                });
+        try (Quorate node =
+                        Quorate.builder(directory)
+                                .setting(
+                                        "redis.listen",
+                                        "127.0.0.1:" + new FreePorts(new Random()).any())
+                                .machines(Shop.ENTITIES.with(ShopQueries.ITEMS))
+                                .procedures(procedures)
+                                .start();
+                QuorateListener listener = QuorateListener.start(node);
+                QuorateClient client =
+                        QuorateClient.builder("127.0.0.1:" + listener.address().getPort())
+                                .deadline(TIMEOUT)
+                                .connect()) {
+            IntStream.rangeClosed(1, 21)
+                    .forEach(price ->
+                            Shop.execute(node, List.of("stock", "i" + price, "1", "" + price)));
+            String token = client.call(new Cheapest("")).next();
+            assertThat(client.call(new Cheapest(token))).isEqualTo(new Listed(List.of("i21"), ""));
+            assertThatThrownBy(() -> client.call(new Cheapest(token.substring(1))))
+                    .isInstanceOf(Refusal.class)
+                    .hasMessageContaining("damaged");
         }
     }
 }

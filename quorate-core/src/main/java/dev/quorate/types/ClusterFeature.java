@@ -177,7 +177,7 @@ public enum ClusterFeature {
     /// failover. Before, a write that delays or enqueues waits, and the others have no effect.
     TASK_SCHEDULING(ClusterVersion.V7),
 
-    /// Search boxes, and queries that name a list or a folded text.
+    /// Search boxes, and queries that name a list or a folded text, or that compare with a time.
     SEARCH_BOXES(ClusterVersion.V7),
 
     /// Jobs and streams that open their views on replicas which have their columns. Before, they

@@ -67,10 +67,17 @@ public final class EntityTable<V> implements DeclaredTable {
     /// @param function must depend only on its argument. It returns what a component of the column
     ///   may be, or null. If it throws, the write is refused. After a change of the source file
     ///   that has it, each replica compares the column's indexes before they serve again
-    @SuppressWarnings("unchecked") // the table has values of V
     public EntityTable<V> computed(
             Column column, Function<? super V, ? extends @Nullable Object> function) {
-        return new EntityTable<>(definition.computed(column, (Function<Object, ?>) function));
+        return computed(column, Object.class, function);
+    }
+
+    /// The same for a function that returns a time or an enum constant, so that filters can check
+    /// their constants against its class.
+    @SuppressWarnings("unchecked") // the table has values of V
+    public <T> EntityTable<V> computed(
+            Column column, Class<T> type, Function<? super V, ? extends @Nullable T> function) {
+        return new EntityTable<>(definition.computed(column, type, (Function<Object, ?>) function));
     }
 
     /// The same table with an index on each of these columns. Filters and orders use it, and text,

@@ -193,14 +193,24 @@ class EntityTableTest {
                                                 List.of("SHIPPED"))))
                 .isTrue();
         Map.of(
-                        column("stage").ne("PAYED"), "only [PAID, SHIPPED]",
-                        column("seen").contains("paid"), "only [PAID, SHIPPED]",
-                        column("stage").eq(DayOfWeek.MONDAY), "no DayOfWeek",
-                        column("stage").gt(Stage.PAID), "use in()",
-                        column("due").lt(Instant.EPOCH), "[LocalDate]",
-                        column("slot").lt(Instant.EPOCH), "[LocalDateTime]",
-                        column("placed").lt(LocalDate.EPOCH), "[Instant]",
-                        column("seen").eq("PAID"), "contains()")
+                        column("stage").ne("PAYED"),
+                        "only [PAID, SHIPPED]",
+                        column("seen").contains("paid"),
+                        "only [PAID, SHIPPED]",
+                        column("stage").eq(DayOfWeek.MONDAY),
+                        "no DayOfWeek",
+                        column("stage").gt(Stage.PAID),
+                        "use in()",
+                        column("due").lt(Instant.EPOCH),
+                        "[LocalDate]",
+                        column("slot").lt(Instant.EPOCH),
+                        "[LocalDateTime]",
+                        column("placed").lt(LocalDate.EPOCH),
+                        "[Instant]",
+                        column("seen").eq("PAID"),
+                        "contains()",
+                        column("placed").gt(column("due")),
+                        "[Instant, LocalDate]")
                 .forEach((condition, remedy) ->
                         assertThatThrownBy(() -> orders.orderBy().where(condition))
                                 .isInstanceOf(InvalidInput.class)
@@ -229,6 +239,19 @@ class EntityTableTest {
                         EntityTable.of(ORDER, Column.text("id"), Column.string("stage"))
                                 .indexedTogether("stage", "id"))
                 .hasMessageContaining("use indexed()");
+        Relation computed =
+                Relation.of(
+                        EntityTable.of(ORDER)
+                                .computed(Column.integer("any"), Order::placed)
+                                .computed(Column.integer("at"), Instant.class, Order::placed)
+                                .table());
+        assertThatThrownBy(() -> computed.where(column("any").gt(Instant.EPOCH)))
+                .hasMessageContaining("declare the class");
+        assertThatThrownBy(() -> computed.where(column("at").gt(LocalDate.EPOCH)))
+                .hasMessageContaining("[Instant]");
+        assertThatThrownBy(
+                        () -> computed.limit(1).where(column("at").gt(Instant.EPOCH.plusNanos(1))))
+                .hasMessageContaining("truncatedTo");
         assertThatThrownBy(() -> Table.of("written", Column.foldedText("name")))
                 .hasMessageContaining("only an EntityTable");
     }

@@ -22,15 +22,19 @@ import dev.quorate.tables.relation.Relation;
 import dev.quorate.tables.relation.SortKey;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -315,6 +319,46 @@ class PagesTest {
             assertThat(ALL.list(all))
                     .extracting(row -> row.get("title"))
                     .containsExactlyInAnyOrder("second", "first", "first");
+        }
+    }
+
+    @Test
+    void timesAreComparedToTheNanosecond() {
+        LongFunction<Instant> time = step -> Instant.EPOCH.plusNanos(400_000 * step);
+        EntityTable<Ticket> table =
+                Tickets.PLAIN
+                        .computed(
+                                Column.integer("at"),
+                                Instant.class,
+                                one -> time.apply(Objects.requireNonNull(one.opened())))
+                        .indexed("at");
+        try (Tickets tickets = new Tickets(directory, table)) {
+            LongStream.rangeClosed(-6, 6)
+                    .forEach(step ->
+                            tickets.write(
+                                    "k" + step, new Ticket("t", step, null, List.of(), "", "")));
+            Function<Expr, Long> count =
+                    condition ->
+                            Relation.of(table.table())
+                                    .select("at")
+                                    .where(condition)
+                                    .count(tickets.all());
+            tickets.awaitRowsRead(
+                    6,
+                    all ->
+                            Relation.of(table.table())
+                                    .where(column("at").eq(Instant.EPOCH))
+                                    .list(all));
+            for (long step = -6; step <= 6; step++) {
+                Instant at = time.apply(step);
+                assertThat(
+                                Stream.of(
+                                                column("at").lt(at),
+                                                column("at").in(List.of(at)),
+                                                column("at").gt(at))
+                                        .map(count))
+                        .containsExactly(step + 6, 1L, 6 - step);
+            }
         }
     }
 

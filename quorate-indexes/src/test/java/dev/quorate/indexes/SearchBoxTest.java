@@ -60,6 +60,8 @@ class SearchBoxTest {
                         List.of("ΟΔΌΣ", "οδος", "οδοσ"),
                         List.of("Ёлка", "елка"),
                         List.of("ｆｕｌｌ ﬁle Donau\u00addampf", "full file donaudampf"),
+                        List.of("Acme™ Widget 2½ inch", "acme widget", "2 inch"),
+                        List.of("کتاب فارسی", "كتاب فارسي"),
                         List.of("Việt Nam", "viet nam"),
                         List.of("مُحَمَّد ١٢٣", "محمد 123"),
                         List.of("हिन्दी भाषा", "हिन्दी"),
@@ -125,6 +127,23 @@ class SearchBoxTest {
                         "e" + "\u0301\u0323".repeat(100_000),
                         "㌀".repeat(5_000))) {
             assertThat(search("absent " + text)).isEmpty();
+        }
+    }
+
+    /// A search that indexed these texts itself would exceed its memory.
+    @Test
+    void recentWritesOfAnotherTenantAreNotIndexedForASearch() {
+        tickets.write("own", Ticket.of("printer", ""));
+        for (int i = 0; i < 10; i++) {
+            tickets.write(
+                    "large" + i,
+                    new Ticket(
+                            "other", 0L, null, List.of(), "", "printer " + "word ".repeat(80_000)));
+            assertThat(
+                            BOX.where(column("tenant").eq("t"))
+                                    .search(tickets.all().memory(1 << 20), "printer", 5, null)
+                                    .total())
+                    .isOne();
         }
     }
 

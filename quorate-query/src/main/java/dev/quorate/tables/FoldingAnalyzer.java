@@ -11,8 +11,10 @@ import org.apache.lucene.analysis.Analyzer;
 import org.apache.lucene.analysis.LowerCaseFilter;
 import org.apache.lucene.analysis.TokenFilter;
 import org.apache.lucene.analysis.TokenStream;
+import org.apache.lucene.analysis.ar.ArabicNormalizationFilter;
 import org.apache.lucene.analysis.cjk.CJKBigramFilter;
 import org.apache.lucene.analysis.core.DecimalDigitFilter;
+import org.apache.lucene.analysis.fa.PersianNormalizationFilter;
 import org.apache.lucene.analysis.miscellaneous.ASCIIFoldingFilter;
 import org.apache.lucene.analysis.standard.StandardTokenizer;
 import org.apache.lucene.analysis.tokenattributes.TypeAttribute;
@@ -23,6 +25,12 @@ final class FoldingAnalyzer extends Analyzer {
     private static final String UNSPACED =
             "\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsHangul}\\p{IsThai}\\p{IsLao}"
                     + "\\p{IsKhmer}\\p{IsMyanmar}\\u30fc";
+
+    private static final Pattern PUNCTUATION = Pattern.compile("\\p{Punct}");
+
+    /// Trademarks and fractions, whose letters and digits would join the word before them.
+    private static final Pattern SIGNS =
+            Pattern.compile("[\\u2120\\u2122\\u00bc-\\u00be\\u2150-\\u215e]");
 
     /// Normalization takes quadratic time in the length of a run of marks.
     private static final Pattern MANY_MARKS =
@@ -58,7 +66,11 @@ final class FoldingAnalyzer extends Analyzer {
         }
     }
 
-    private static String fold(String text) {
+    private static String fold(String typed) {
+        if (typed.chars().allMatch(one -> one < 0x80)) {
+            return PUNCTUATION.matcher(typed).replaceAll(" ");
+        }
+        String text = SIGNS.matcher(typed).replaceAll(" $0 ");
         String visible =
                 MANY_MARKS.matcher(INVISIBLE.matcher(text).replaceAll("")).replaceAll("$1");
         // upper case unites more forms, such as both sigmas
@@ -74,7 +86,11 @@ final class FoldingAnalyzer extends Analyzer {
         StandardTokenizer words = new StandardTokenizer();
         TokenStream folded =
                 new LowerCaseFilter(
-                        new ASCIIFoldingFilter(new DecimalDigitFilter(new LowerCaseFilter(words))));
+                        new ASCIIFoldingFilter(
+                                new DecimalDigitFilter(
+                                        new PersianNormalizationFilter(
+                                                new ArabicNormalizationFilter(
+                                                        new LowerCaseFilter(words))))));
         return new TokenStreamComponents(
                 words,
                 new CJKBigramFilter(

@@ -4,6 +4,7 @@ import dev.quorate.query.Budget;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Predicate;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.util.FixedBitSet;
@@ -22,6 +23,26 @@ public interface Indexed {
             throws IOException {
         return this;
     }
+
+    /// Like [#forSearch] for columns that share their documents, but the view may lack rows that
+    /// fail a filter. So a search need not index the recent writes of other tenants. The caller
+    /// [releases][#release] it.
+    ///
+    /// @hidden
+    default Indexed forRows(
+            Table table,
+            List<Column> columns,
+            Predicate<RowValues> filter,
+            VShardSet vshards,
+            Budget budget)
+            throws IOException {
+        return forSearch(table, columns.getFirst(), vshards, budget);
+    }
+
+    /// Ends the use of a view from [#forRows].
+    ///
+    /// @hidden
+    default void release() {}
 
     /// Checks that the rows in these vShards are indexed as a table declares; called before a
     /// search.

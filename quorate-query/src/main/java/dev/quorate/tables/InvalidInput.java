@@ -1,9 +1,10 @@
 package dev.quorate.tables;
 
+import dev.quorate.query.RefusableInput;
 import dev.quorate.types.Unicode;
 
 /// A row, table or query is invalid. It is thrown before anything is sent, so nothing is written.
-public final class InvalidInput extends IllegalArgumentException {
+public final class InvalidInput extends IllegalArgumentException implements RefusableInput {
     private static final long serialVersionUID = 1L;
 
     /// What is wrong.
@@ -47,6 +48,12 @@ public final class InvalidInput extends IllegalArgumentException {
     /// What is wrong.
     public Problem problem() {
         return problem;
+    }
+
+    /// @hidden
+    @Override
+    public String reasonForClient() {
+        return problem == Problem.INVALID_TOKEN ? subject + ": " + detail : "";
     }
 
     /// The column or parameter.

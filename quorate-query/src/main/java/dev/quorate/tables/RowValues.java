@@ -18,6 +18,14 @@ public interface RowValues {
         return (Long) Objects.requireNonNull(get(column));
     }
 
+    /// The nanoseconds that a time of an entity has beyond the milliseconds of its column; 0 if the
+    /// row does not know them.
+    ///
+    /// @hidden
+    default int nanosOf(int column) {
+        return 0;
+    }
+
     /// A value of a `DOUBLE` column that is not null.
     default double getDouble(int column) {
         return (Double) Objects.requireNonNull(get(column));

@@ -17,8 +17,12 @@ import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.temporal.ChronoField;
+import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
@@ -67,6 +71,28 @@ public final class Values {
                     subject,
                     component + " does not fit 64 bits of milliseconds");
         }
+    }
+
+    /// The nanoseconds that [#ofComponent] drops from a time; empty for another value.
+    ///
+    /// @hidden
+    public static OptionalInt droppedNanos(@Nullable Object component) {
+        return switch (component) {
+            case Instant _, OffsetDateTime _, ZonedDateTime _, LocalDateTime _ ->
+                    OptionalInt.of(
+                            ((Temporal) Objects.requireNonNull(component))
+                                            .get(ChronoField.NANO_OF_SECOND)
+                                    % 1_000_000);
+            case Duration span -> OptionalInt.of((int) span.minusMillis(span.toMillis()).toNanos());
+            case null, default -> OptionalInt.empty();
+        };
+    }
+
+    /// Milliseconds with the nanoseconds that were dropped from them.
+    ///
+    /// @hidden
+    public static BigDecimal exactMillis(long millis, int nanos) {
+        return BigDecimal.valueOf(millis).add(BigDecimal.valueOf(nanos, 6));
     }
 
     /// Appends a value with its type.

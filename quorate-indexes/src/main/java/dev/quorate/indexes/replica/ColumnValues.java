@@ -45,7 +45,7 @@ final class ColumnValues {
                 && path.shown().stream().allMatch(one -> fits(column.element().type(), one));
     }
 
-    private static boolean fits(ValueType column, Class<?> type) {
+    static boolean fits(ValueType column, Class<?> type) {
         return switch (column) {
             case LONG -> INTEGERS.contains(type) || TIMES.contains(type);
             case DOUBLE -> INTEGERS.contains(type) || type == Double.class || type == Float.class;

@@ -8,12 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The function of a computed column.
 ///
+/// @param type of its results; `Object` if that is not declared
 /// @param codeHash see [CodeIdentity#ofFunction]
-record Computation(String column, Function<Object, ?> function, long codeHash)
+record Computation(String column, Class<?> type, Function<Object, ?> function, long codeHash)
         implements ColumnContent {
     @Override
     public Set<Class<?>> shown() {
-        return Set.of(Object.class);
+        return Set.of(type);
     }
 
     @Override

@@ -47,4 +47,9 @@ final class QueryRow implements RowValues {
         }
         return values[column];
     }
+
+    @Override
+    public int nanosOf(int column) {
+        return Objects.requireNonNull(row).nanosOf(columns.get(column));
+    }
 }

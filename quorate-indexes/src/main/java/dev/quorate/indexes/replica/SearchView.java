@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.lucene.document.Document;
 import org.apache.lucene.index.BinaryDocValues;
@@ -69,11 +70,13 @@ final class SearchView implements AutoCloseable {
 
     private record Part(int segment, VShardSet vshards) {}
 
+    /// @param isNeeded tells the changed rows that it must have
     SearchView(
             IndexedView view,
             ColumnIndex index,
             List<ColumnIndex> others,
             Set<String> changed,
+            Predicate<StoredRow> isNeeded,
             UnfitValues unfit,
             Budget budget)
             throws IOException {
@@ -88,9 +91,10 @@ final class SearchView implements AutoCloseable {
         long bytes = 0;
         for (String key : changed) {
             budget.check();
+            StoredRow row = stored.entity(key);
             ColumnIndex.Entry value =
                     index.entryOf(
-                            stored.entity(key),
+                            row != null && isNeeded.test(row) ? row : null,
                             (one, column, cause) ->
                                     budget.report(
                                             new TableScan(
@@ -157,10 +161,17 @@ final class SearchView implements AutoCloseable {
     }
 
     /// This view for one search, whose rows count in its receipt.
-    Indexed forBudget(Budget budget) {
+    ///
+    /// @param release what [Indexed#release] does
+    Indexed forBudget(Budget budget, Runnable release) {
         return new Indexed() {
             private Optional<List<FixedBitSet>> candidates = Optional.empty();
             private boolean hasLookedUp;
+
+            @Override
+            public void release() {
+                release.run();
+            }
 
             @Override
             public IndexReader reader() {
@@ -311,6 +322,11 @@ final class SearchView implements AutoCloseable {
                 budget.report(new TableScan(table.name(), index.columnNames(), 1, ""));
             }
             return row.get(column);
+        }
+
+        @Override
+        public int nanosOf(int column) {
+            return get(column) == null ? 0 : row.nanosOf(column);
         }
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.ValueType;
+import dev.quorate.tables.Values;
 import dev.quorate.types.Bytes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -102,5 +103,13 @@ final class StoredRow {
                             : table.values().<Object>decode(encoded);
         }
         return value;
+    }
+
+    /// See [dev.quorate.tables.RowValues#nanosOf]; for a column whose value is not null.
+    int nanosOf(Column column) {
+        return table.contents().containsKey(column.name())
+                ? Values.droppedNanos(table.component(column, this::decodedKey, this::decoded))
+                        .orElse(0)
+                : 0;
     }
 }

@@ -131,4 +131,9 @@ final class TableCursor implements Scannable.Cursor {
     public @Nullable Object get(int column) {
         return row.get(column);
     }
+
+    @Override
+    public int nanosOf(int column) {
+        return row.nanosOf(column);
+    }
 }

@@ -12,6 +12,7 @@ import dev.quorate.tables.Table;
 import dev.quorate.tables.ValueType;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
+import java.lang.invoke.MethodType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -127,7 +128,15 @@ public record TableDefinition(
     }
 
     /// The same with a column that a function computes from the stored value.
-    public TableDefinition computed(Column column, Function<Object, ?> function) {
+    public TableDefinition computed(Column column, Class<?> result, Function<Object, ?> function) {
+        Class<?> type = MethodType.methodType(result).wrap().returnType();
+        if (type != Object.class && !ColumnValues.fits(column.type(), type)) {
+            throw new InvalidInput(
+                    InvalidInput.Problem.WRONG_TYPE,
+                    nameOf(column),
+                    "the column %s needs %s"
+                            .formatted(column.describe(), ColumnValues.fitting(column)));
+        }
         // during a rollout, replicas would give two different values under one name
         if (column.name().startsWith("_") || ComponentPath.exists(valueClass(), column.name())) {
             throw new InvalidInput(
@@ -138,7 +147,7 @@ public record TableDefinition(
         }
         return with(
                 column,
-                new Computation(column.name(), function, CodeIdentity.ofFunction(function)));
+                new Computation(column.name(), type, function, CodeIdentity.ofFunction(function)));
     }
 
     /// The same with a further index.

@@ -9,6 +9,7 @@ import dev.quorate.tables.Column;
 import dev.quorate.tables.ColumnRanges;
 import dev.quorate.tables.FirstRows;
 import dev.quorate.tables.Indexed;
+import dev.quorate.tables.RowValues;
 import dev.quorate.tables.ScanFilter;
 import dev.quorate.tables.Scannable;
 import dev.quorate.tables.Table;
@@ -19,11 +20,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReaderContext;
@@ -167,6 +170,55 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
     @Override
     public Indexed forSearch(Table table, Column column, VShardSet vshards, Budget budget)
             throws IOException {
+        ColumnIndex index = readyIndexOf(table, column, vshards);
+        SearchView search = searches.get(index.field());
+        if (search == null) {
+            // without a lock, since it may yield
+            SearchView own = open(index, table, _ -> true, budget);
+            search = searches.putIfAbsent(index.field(), own);
+            if (search == null) {
+                search = own;
+            } else {
+                own.close();
+            }
+        }
+        Objects.requireNonNull(indexed).reportUnfit(index, budget);
+        return search.forBudget(budget, () -> {});
+    }
+
+    @Override
+    public Indexed forRows(
+            Table table,
+            List<Column> columns,
+            Predicate<RowValues> filter,
+            VShardSet vshards,
+            Budget budget)
+            throws IOException {
+        ColumnIndex index =
+                columns.stream().map(one -> readyIndexOf(table, one, vshards)).toList().getFirst();
+        Objects.requireNonNull(indexed).reportUnfit(index, budget);
+        QueryRow values = new QueryRow(table, unfit, budget);
+        Predicate<StoredRow> isNeeded =
+                row -> {
+                    values.moveTo(row, index.columnNames());
+                    return vshards.contains(Table.vshardOf(row.key).value()) && filter.test(values);
+                };
+        SearchView own = open(index, table, isNeeded, budget);
+        return own.forBudget(budget, own::close);
+    }
+
+    private SearchView open(
+            ColumnIndex index, Table table, Predicate<StoredRow> isNeeded, Budget budget)
+            throws IOException {
+        IndexedView view = Objects.requireNonNull(indexed);
+        Set<String> changed = view.changedIn(index);
+        if (changed == null) {
+            throw SearchView.behind(index);
+        }
+        return new SearchView(view, index, host.indexesOf(table), changed, isNeeded, unfit, budget);
+    }
+
+    private ColumnIndex readyIndexOf(Table table, Column column, VShardSet vshards) {
         TableDefinition definition = definitionOf(table);
         ColumnIndex index =
                 host.indexesOf(table).stream()
@@ -196,24 +248,7 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
                                                                             .type()
                                                                             .name())))));
         }
-        SearchView search = searches.get(index.field());
-        if (search == null) {
-            Set<String> changed = indexed.changedIn(index);
-            if (changed == null) {
-                throw SearchView.behind(index);
-            }
-            // without a lock, since it may yield
-            SearchView own =
-                    new SearchView(indexed, index, host.indexesOf(table), changed, unfit, budget);
-            search = searches.putIfAbsent(index.field(), own);
-            if (search == null) {
-                search = own;
-            } else {
-                own.close();
-            }
-        }
-        indexed.reportUnfit(index, budget);
-        return search.forBudget(budget);
+        return index;
     }
 
     private static QueryFailure needsColumn() {

@@ -18,6 +18,7 @@ import dev.quorate.node.call.body.BodyProfile;
 import dev.quorate.node.call.body.KeptResult;
 import dev.quorate.node.call.body.TransactionCalls;
 import dev.quorate.node.runtime.CallbackThreads;
+import dev.quorate.query.RefusableInput;
 import dev.quorate.service.Codec;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.types.Bytes;
@@ -193,6 +194,11 @@ final class RemoteTransactions {
         } catch (Refusal refusal) {
             throw RemoteError.of(EntityResult.Refused.of("", procedure.formats(), refusal));
         } catch (Throwable failure) {
+            if (failure instanceof RefusableInput input && !input.reasonForClient().isEmpty()) {
+                throw RemoteError.of(
+                        EntityResult.Refused.of(
+                                "", procedure.formats(), new Refusal(input.reasonForClient())));
+            }
             node.bodyFailed("the procedure " + name, failure);
             throw failure;
         }

@@ -85,6 +85,7 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
                             (text, pattern) -> matches((String) text, (String) pattern));
             case IN -> membership(expr, operands);
             case CONTAINS_ANY -> containment(expr, operands, columns);
+            case EXACT_TIME -> exactTime(expr, operands.getFirst().require(ValueType.LONG));
             case CALENDAR_FLOOR -> calendarFloor(expr, operands);
             case IF ->
                     choice(
@@ -186,6 +187,16 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
         return QueryFailure.permanent(
                 Outcome.Code.QUERY_FAILED,
                 expr + ": the " + what + " exceeds 64 bits; use asDecimal()");
+    }
+
+    private static Evaluator exactTime(Expr expr, Evaluator time) {
+        return computed(
+                expr,
+                ValueType.DECIMAL,
+                row ->
+                        time.valueOf(row) instanceof Long millis
+                                ? Values.exactMillis(millis, row.nanosOf(time.column))
+                                : null);
     }
 
     private static Evaluator calendarFloor(Expr expr, List<Evaluator> operands) {

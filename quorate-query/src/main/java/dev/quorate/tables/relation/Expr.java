@@ -19,6 +19,7 @@ import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -66,7 +67,10 @@ public final class Expr {
         IN,
         IF,
         CALENDAR_FLOOR,
-        CONTAINS_ANY
+        CONTAINS_ANY,
+
+        /// A column of times, with the fraction of a millisecond that its component has.
+        EXACT_TIME
     }
 
     /// Holds for every row.
@@ -149,6 +153,23 @@ public final class Expr {
         return new Expr(next, List.copyOf(all), "");
     }
 
+    /// A column is compared with times to the nanosecond, although it has only milliseconds.
+    private Expr compare(Op next, Collection<?> others) {
+        if (op != Op.COLUMN
+                || others.isEmpty()
+                || !others.stream().allMatch(one -> Values.droppedNanos(one).isPresent())) {
+            return apply(next, others.toArray());
+        }
+        return apply(Op.EXACT_TIME).apply(next, others.stream().map(Expr::exactTime).toArray());
+    }
+
+    private static Expr exactTime(Object time) {
+        BigDecimal millis =
+                Values.exactMillis(
+                        (Long) constant(time).value, Values.droppedNanos(time).orElseThrow());
+        return new Expr(Op.CONSTANT, List.of(), millis, time.getClass());
+    }
+
     /// The sum.
     public Expr plus(Object other) {
         return apply(Op.PLUS, other);
@@ -189,6 +210,9 @@ public final class Expr {
         if (op == Op.CALENDAR_FLOOR) {
             queries.requireVersion(ClusterFeature.CALENDAR_PERIODS.since(), "a calendar period");
         }
+        if (op == Op.EXACT_TIME) {
+            queries.requireVersion(ClusterFeature.SEARCH_BOXES.since(), "a comparison with a time");
+        }
         operands.forEach(operand -> operand.requireSupported(queries));
     }
 
@@ -199,32 +223,32 @@ public final class Expr {
 
     /// Whether it is equal.
     public Expr eq(Object other) {
-        return apply(Op.EQ, other);
+        return compare(Op.EQ, Collections.singletonList(other));
     }
 
     /// Whether it is not equal.
     public Expr ne(Object other) {
-        return apply(Op.NE, other);
+        return compare(Op.NE, Collections.singletonList(other));
     }
 
     /// Whether it is less.
     public Expr lt(Object other) {
-        return apply(Op.LT, other);
+        return compare(Op.LT, Collections.singletonList(other));
     }
 
     /// Whether it is less or equal.
     public Expr le(Object other) {
-        return apply(Op.LE, other);
+        return compare(Op.LE, Collections.singletonList(other));
     }
 
     /// Whether it is greater.
     public Expr gt(Object other) {
-        return apply(Op.GT, other);
+        return compare(Op.GT, Collections.singletonList(other));
     }
 
     /// Whether it is greater or equal.
     public Expr ge(Object other) {
-        return apply(Op.GE, other);
+        return compare(Op.GE, Collections.singletonList(other));
     }
 
     /// Whether it is within two bounds, which are inclusive.
@@ -234,7 +258,12 @@ public final class Expr {
 
     /// Whether it is one of these constants.
     public Expr in(Collection<?> constants) {
-        return apply(Op.IN, constants.stream().map(Expr::constant).toArray());
+        List<Expr> plain = constants.stream().map(Expr::constant).toList();
+        return compare(
+                Op.IN,
+                constants.stream().allMatch(one -> Values.droppedNanos(one).isPresent())
+                        ? constants
+                        : plain);
     }
 
     /// Whether this string matches a pattern, in which `%` is any text and `_` any character.
@@ -362,13 +391,17 @@ public final class Expr {
 
     @Override
     public String toString() {
-        return operands.isEmpty()
-                ? value.toString()
-                : operands.stream()
-                        .limit(4)
-                        .map(Expr::toString)
-                        .collect(
-                                Collectors.joining(
-                                        ", ", op.name().toLowerCase(Locale.ROOT) + "(", ")"));
+        return op == Op.EXACT_TIME
+                ? operands.getFirst().toString()
+                : operands.isEmpty()
+                        ? value.toString()
+                        : operands.stream()
+                                .limit(4)
+                                .map(Expr::toString)
+                                .collect(
+                                        Collectors.joining(
+                                                ", ",
+                                                op.name().toLowerCase(Locale.ROOT) + "(",
+                                                ")"));
     }
 }

@@ -5,6 +5,7 @@ import dev.quorate.tables.ColumnRanges;
 import dev.quorate.tables.ColumnRanges.Range;
 import dev.quorate.tables.ValueType;
 import dev.quorate.tables.Values;
+import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,18 @@ final class ImpliedRanges {
         if (condition.equals(column)) {
             return List.of(new Range(true, true));
         }
+        if (!operands.isEmpty() && operands.getFirst().op == Expr.Op.EXACT_TIME) {
+            List<Range> exact =
+                    operands.getFirst().operands.contains(column) ? ofComparison(condition) : null;
+            return exact == null
+                    ? null
+                    : exact.stream()
+                            .map(one ->
+                                    new Range(
+                                            rounded(one.least(), RoundingMode.FLOOR),
+                                            rounded(one.most(), RoundingMode.CEILING)))
+                            .toList();
+        }
         if (condition.op == Expr.Op.AND) {
             List<Range> common = null;
             for (Expr part : operands) {
@@ -62,6 +75,16 @@ final class ImpliedRanges {
                 || operands.stream().skip(1).anyMatch(other -> other.op != Expr.Op.CONSTANT)) {
             return null;
         }
+        return ofComparison(condition);
+    }
+
+    private static @Nullable Object rounded(@Nullable Object millis, RoundingMode mode) {
+        return millis == null ? null : Values.decimal(millis).setScale(0, mode);
+    }
+
+    /// Of its first operand, if the others are constants.
+    private static @Nullable List<Range> ofComparison(Expr condition) {
+        List<Expr> operands = condition.operands;
         Object constant = operands.getLast().value;
         return switch (condition.op) {
             case EQ, IN, CONTAINS_ANY ->

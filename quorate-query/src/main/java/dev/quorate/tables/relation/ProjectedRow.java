@@ -31,4 +31,9 @@ final class ProjectedRow implements RowValues {
         }
         return NULL.equals(computed[column]) ? null : computed[column];
     }
+
+    @Override
+    public int nanosOf(int column) {
+        return values[column].column() < 0 ? 0 : source.nanosOf(values[column].column());
+    }
 }

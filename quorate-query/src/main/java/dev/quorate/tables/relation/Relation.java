@@ -48,6 +48,15 @@ public final class Relation {
         columns = plan.columns();
         plan.expressions()
                 .forEach(one -> TypedConstants.check(one, name -> ColumnOrigin.below(plan, name)));
+        if (plan.expressions().anyMatch(TypedConstants::needsNanos)
+                && (plan instanceof PlanNode.Join
+                        || !(plan.inputs().getFirst().core() instanceof PlanNode.Scan))) {
+            throw new InvalidInput(
+                    InvalidInput.Problem.OUT_OF_RANGE,
+                    "time",
+                    "after a join, a grouping or a limit, times have only milliseconds; filter"
+                            + " before that step, or use truncatedTo(MILLIS)");
+        }
     }
 
     /// All rows of a table, with their keys in the column `_key`.

@@ -1,6 +1,7 @@
 package dev.quorate.tables.relation;
 
 import dev.quorate.tables.InvalidInput;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -33,6 +34,7 @@ final class TypedConstants {
         expr.operands.forEach(operand -> check(operand, origins));
         List<Expr> constants =
                 expr.operands.stream().filter(one -> one.op == Expr.Op.CONSTANT).toList();
+        requireSameUnit(expr, origins);
         if (constants.isEmpty() || expr.op == Expr.Op.IF) {
             return;
         }
@@ -62,6 +64,44 @@ final class TypedConstants {
         }
     }
 
+    /// Two columns of times must count the same thing.
+    private static void requireSameUnit(
+            Expr expr, Function<String, @Nullable ColumnOrigin> origins) {
+        Set<String> units = new TreeSet<>();
+        for (Expr operand :
+                ORDERS.contains(expr.op) || EQUALITIES.contains(expr.op)
+                        ? expr.operands
+                        : List.<Expr>of()) {
+            ColumnOrigin origin =
+                    operand.op == Expr.Op.COLUMN ? origins.apply((String) operand.value) : null;
+            for (Class<?> type : origin == null ? Set.<Class<?>>of() : origin.classes()) {
+                if (INSTANTS.contains(type) || OTHER_TIMES.contains(type)) {
+                    units.add((INSTANTS.contains(type) ? Instant.class : type).getSimpleName());
+                }
+            }
+        }
+        if (units.size() > 1 && expr.columns().size() > 1) {
+            throw refused(
+                    expr,
+                    "it compares times of the kinds "
+                            + units
+                            + "; compute a column of the same kind");
+        }
+    }
+
+    /// Whether it compares a column with a fraction of a millisecond, which only a scan's own rows
+    /// have.
+    static boolean needsNanos(Expr expr) {
+        boolean isExact =
+                !expr.operands.isEmpty() && expr.operands.getFirst().op == Expr.Op.EXACT_TIME;
+        return expr.operands.stream()
+                .anyMatch(one ->
+                        isExact
+                                ? one.value instanceof BigDecimal millis
+                                        && millis.stripTrailingZeros().scale() > 0
+                                : needsNanos(one));
+    }
+
     private static Set<String> namesIn(Set<Class<?>> enums) {
         Set<String> names = new TreeSet<>();
         for (Class<?> type : enums) {
@@ -80,9 +120,10 @@ final class TypedConstants {
                         && (expr.op == Expr.Op.PLUS
                                 || expr.op == Expr.Op.MINUS
                                 || expr.operands.stream()
-                                        .noneMatch(one -> one.op == Expr.Op.COLUMN));
+                                        .noneMatch(one ->
+                                                one.op == Expr.Op.COLUMN
+                                                        || one.op == Expr.Op.EXACT_TIME));
         if (!classes.contains(given)
-                && !classes.contains(Object.class)
                 && !(hasInstants && INSTANTS.contains(given))
                 && !(takesSpans && given == Duration.class)) {
             throw refused(
@@ -90,9 +131,10 @@ final class TypedConstants {
                     "a constant of %s does not fit %s"
                             .formatted(
                                     given.getSimpleName(),
-                                    classes.isEmpty()
+                                    classes.isEmpty() || classes.contains(Object.class)
                                             ? "a column of unknown unit; give a number, such as"
-                                                    + " toEpochMilli()"
+                                                    + " toEpochMilli(), or declare the class of a"
+                                                    + " computed column"
                                             : classes.stream()
                                                             .map(Class::getSimpleName)
                                                             .sorted()

@@ -10,7 +10,6 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -116,42 +115,36 @@ record BoxSearch(
     }
 
     private Found run(Indexed group, VShardSet mask, Budget budget) {
-        try {
-            Indexed view = group;
-            // they share their documents, but this replica must have indexed each
-            for (Weighted one : columns) {
-                view =
-                        group.forSearch(
-                                request.table(),
-                                request.table().column(one.column()),
-                                mask,
-                                budget);
-            }
-            view.requireReadable(request.table(), mask);
-            List<FixedBitSet> candidates = new ArrayList<>();
-            for (LeafReaderContext segment : view.reader().leaves()) {
-                candidates.add(view.candidates(segment, request.table(), mask, request.ranges()));
-            }
-            IndexSearcher searcher = searcherOf(view.reader());
-            Weight matches =
-                    searcher.createWeight(
-                            searcher.rewrite(queryWithin(candidates)), ScoreMode.COMPLETE, 1);
-            BestHits hits = new BestHits(request, budget);
-            int total = 0;
-            for (LeafReaderContext segment : view.reader().leaves()) {
-                budget.check();
-                Scorer scorer =
-                        candidates.get(segment.ord).scanIsEmpty() ? null : matches.scorer(segment);
-                total +=
-                        scorer == null
-                                ? 0
-                                : collect(
-                                        scorer, view.rows(segment, request.table()), hits, budget);
-            }
-            return new Found(hits.finish(), total);
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
+        return request.inRows(
+                group,
+                columns.stream().map(Weighted::column).toList(),
+                mask,
+                budget,
+                view -> search(view, mask, budget));
+    }
+
+    private Found search(Indexed view, VShardSet mask, Budget budget) throws IOException {
+        view.requireReadable(request.table(), mask);
+        List<FixedBitSet> candidates = new ArrayList<>();
+        for (LeafReaderContext segment : view.reader().leaves()) {
+            candidates.add(view.candidates(segment, request.table(), mask, request.ranges()));
         }
+        IndexSearcher searcher = searcherOf(view.reader());
+        Weight matches =
+                searcher.createWeight(
+                        searcher.rewrite(queryWithin(candidates)), ScoreMode.COMPLETE, 1);
+        BestHits hits = new BestHits(request, budget);
+        int total = 0;
+        for (LeafReaderContext segment : view.reader().leaves()) {
+            budget.check();
+            Scorer scorer =
+                    candidates.get(segment.ord).scanIsEmpty() ? null : matches.scorer(segment);
+            total +=
+                    scorer == null
+                            ? 0
+                            : collect(scorer, view.rows(segment, request.table()), hits, budget);
+        }
+        return new Found(hits.finish(), total);
     }
 
     /// Returns how many matches it has counted.

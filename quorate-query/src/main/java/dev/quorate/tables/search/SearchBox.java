@@ -12,6 +12,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.ClusterFeature;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -104,19 +105,24 @@ public final class SearchBox {
     /// Finds one page. No hit is repeated or skipped, unless its own text changes between two
     /// pages.
     ///
-    /// @param count most hits of this page
+    /// @param typed null counts as empty
+    /// @param count at most 5,000
     /// @param token [Page#next] of the page before; null or empty for the first one
     /// @throws InvalidInput if the token is damaged, or of another search
-    public Result search(Queries queries, String typed, int count, @Nullable String token) {
+    public Result search(
+            Queries queries, @Nullable String typed, int count, @Nullable String token) {
         InvalidInput.requireRange("hits of a page", count, 1, PageToken.PAGE_ROWS_MAX);
         queries.requireVersion(ClusterFeature.SEARCH_BOXES.since(), "a search box");
         TypedText text =
-                TypedText.parse(LuceneFields.name(selection.table(), selection.column()), typed);
+                TypedText.parse(
+                        LuceneFields.name(selection.table(), selection.column()),
+                        Objects.requireNonNullElse(typed, ""));
         Continuation before = token == null || token.isEmpty() ? null : decode(token, text);
         if (text.phrases().isEmpty()) {
             return new Result(new Page<>(List.of(), ""), 0);
         }
         SearchRequest request = selection.request(count + 1, Bytes.EMPTY, names());
+        request.requireSupported(queries);
         BoxStatistics statistics = before == null ? count(queries, text) : before.statistics();
         BoxSearch.Found found =
                 queries.gather(
@@ -159,7 +165,8 @@ public final class SearchBox {
                                                         selection.table(),
                                                         name,
                                                         selection.column().search())
-                                                .request(1, terms))
+                                                .where(selection.filter())
+                                                .request(1, terms, names()))
                                 .toList()));
     }
 

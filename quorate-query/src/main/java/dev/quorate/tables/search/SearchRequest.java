@@ -16,6 +16,7 @@ import dev.quorate.tables.relation.Expr;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.lucene.index.LeafReaderContext;
@@ -114,6 +115,31 @@ record SearchRequest(
     /// The view of a group for this search.
     Indexed in(Indexed group, VShardSet mask, Budget budget) throws IOException {
         return group.forSearch(table, column(), mask, budget);
+    }
+
+    /// Runs a step on a view for several columns, which may lack rows that fail the filter.
+    <R> R inRows(Indexed group, List<String> columns, VShardSet mask, Budget budget, Step<R> step) {
+        try {
+            Indexed view =
+                    group.forRows(
+                            table,
+                            columns.stream().map(table::column).toList(),
+                            filter.test(table.columns()),
+                            mask,
+                            budget);
+            try {
+                return step.run(view);
+            } finally {
+                view.release();
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /// Reads a view.
+    interface Step<R> {
+        R run(Indexed view) throws IOException;
     }
 
     /// The documents of a segment that are in the mask and pass the filter.

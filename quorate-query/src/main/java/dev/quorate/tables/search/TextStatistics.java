@@ -54,8 +54,7 @@ final class TextStatistics {
                     Indexed.class,
                     listOf(SearchRequest.FORMAT),
                     listOf(COUNTS),
-                    (view, mask, requests, budget) ->
-                            requests.stream().map(one -> count(view, mask, one, budget)).toList(),
+                    (view, mask, requests, budget) -> countEach(view, mask, requests, budget),
                     (_, left, right) ->
                             IntStream.range(0, left.size())
                                     .mapToObj(i -> sums(left.get(i), right.get(i)))
@@ -116,6 +115,22 @@ final class TextStatistics {
 
     private static List<Long> sums(List<Long> left, List<Long> right) {
         return IntStream.range(0, left.size()).mapToObj(i -> left.get(i) + right.get(i)).toList();
+    }
+
+    /// The requests differ only in their columns.
+    private static List<List<Long>> countEach(
+            Indexed group, VShardSet mask, List<SearchRequest> requests, Budget budget) {
+        List<String> columns = requests.stream().map(one -> one.column().name()).toList();
+        return requests.getFirst()
+                .inRows(
+                        group,
+                        columns,
+                        mask,
+                        budget,
+                        view ->
+                                requests.stream()
+                                        .map(one -> count(view, mask, one, budget))
+                                        .toList());
     }
 
     private static List<Long> count(

@@ -1,0 +1,10 @@
+package dev.quorate.query;
+
+/// An exception whose cause may lie in a client's own input. A procedure then passes it on as a
+/// refusal, and not as a failure of the application.
+///
+/// @hidden
+public interface RefusableInput {
+    /// What the client is told; empty if the cause may lie in the application.
+    String reasonForClient();
+}

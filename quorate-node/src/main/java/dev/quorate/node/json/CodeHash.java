@@ -1,8 +1,10 @@
 package dev.quorate.node.json;
 
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.quorate.mapping.MappingRules;
 import dev.quorate.mapping.TypeGraph;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
@@ -31,6 +33,7 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.DirectMethodHandleDesc;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,7 +62,13 @@ final class CodeHash {
                     "call (now|currentTimeMillis|nanoTime|random|randomUUID|next(Int|Long|Double|Boolean));");
 
     private static final Pattern COMPARING =
-            Pattern.compile("call (compareTo|rangeTo|range|maxOf|minOf|compareValues);");
+            Pattern.compile("call (compareTo|rangeTo|range|compareValues|(max|min|sort)\\w*);");
+
+    /// These convert times differently on a machine in another zone.
+    private static final Pattern IN_SYSTEM_ZONE =
+            Pattern.compile(
+                    "java/(time/ZoneId\\.systemDefault|util/TimeZone\\.getDefault|util/Calendar\\.getInstance"
+                        + "|text/SimpleDateFormat\\.<init>|sql/(Timestamp|Date)\\.(toLocal\\w+|valueOf))");
 
     private final Class<?> root;
     private final Map<Class<?>, Optional<ClassModel>> models;
@@ -176,10 +185,52 @@ final class CodeHash {
                                 .anyMatch(one ->
                                         one instanceof LoadInstruction load
                                                 && slots.containsKey(load.slot()));
+
                 code.bodies.add(code.textOf(part, slot -> slots.getOrDefault(slot, "")));
+                for (CodeElement one : part) {
+                    if (one instanceof LoadInstruction load && slots.containsKey(load.slot())) {
+                        code.reachOrders(
+                                parameter
+                                        .getOwner()
+                                        .getParameterType(names.indexOf(slots.get(load.slot()))));
+                    }
+                }
             }
         }
         return code.complete();
+    }
+
+    /// A library may compare the values that a default is derived from, as `maxOrNull` does.
+    private void reachOrders(@Nullable JavaType type) {
+        if (type == null) {
+            return;
+        }
+        if (type.isEnumType()) {
+            namedEnums.add(type.getRawClass());
+        } else if (isFollowed(type.getRawClass())) {
+            reachCallbacks(type.getRawClass());
+        }
+        reachOrders(type.getContentType());
+        reachOrders(type.getKeyType());
+    }
+
+    /// No sample shows all results of a derived default. So all code counts that fills the objects
+    /// which it reads.
+    private void reachInitializers(Class<?> type) {
+        for (Class<?> one :
+                Stream.concat(
+                                Stream.of(type),
+                                Stream.of(
+                                        type.isSealed()
+                                                ? type.getPermittedSubclasses()
+                                                : new Class<?>[0]))
+                        .toList()) {
+            if (MappingRules.singletonField(one) != null) {
+                reach(new Used(one, "<clinit>", "", /* isField= */ false));
+            } else if (!one.equals(type)) {
+                reachInitializers(one);
+            }
+        }
     }
 
     private static List<CodeElement> defaultIn(List<CodeElement> code, int parameter) {
@@ -297,6 +348,13 @@ final class CodeHash {
         if (owner.isEnum()) {
             enums.add(owner);
             if (name.matches("values|valueOf|getEntries")) {
+                if (usesParameters && !name.equals("valueOf")) {
+                    bodies.add(
+                            Stream.of(owner.getEnumConstants())
+                                    .map(one -> ((Enum<?>) one).name())
+                                    .toList()
+                                    .toString());
+                }
                 return;
             }
         }
@@ -368,6 +426,7 @@ final class CodeHash {
                                         && !one.contains("$SwitchMap"));
         boolean compares = bodies.stream().anyMatch(one -> COMPARING.matcher(one).find());
         enums.forEach(type -> bodies.add(constantsOf(type, hasPositions)));
+
         if (compares) {
             namedEnums.addAll(enums);
             namedEnums.forEach(
@@ -478,6 +537,9 @@ final class CodeHash {
                 if (field.opcode() == Opcode.GETFIELD) {
                     fields.add(field.name().stringValue());
                 }
+                if (usesParameters && owner != null) {
+                    reachInitializers(owner);
+                }
                 if (owner != null && owner.isEnum() && field.opcode() == Opcode.GETFIELD) {
                     enums.add(owner);
                 } else if (owner != null && isConstant(owner, field.name().stringValue())) {
@@ -504,7 +566,12 @@ final class CodeHash {
                         call.owner().asSymbol(),
                         call.name().stringValue(),
                         call.type().stringValue());
-                yield "call " + call.name().stringValue();
+                String method = call.owner().asInternalName() + "." + call.name().stringValue();
+                yield (IN_SYSTEM_ZONE.matcher(method).matches()
+                                ? ZoneId.systemDefault().normalized() + " "
+                                : "")
+                        + "call "
+                        + call.name().stringValue();
             }
             case InvokeDynamicInstruction call ->
                     call.bootstrapArgs().stream().map(this::textOf).toList().toString();

@@ -15,6 +15,7 @@ import dev.quorate.admin.http.AdminToken;
 import dev.quorate.admin.http.EntitiesService;
 import dev.quorate.admin.http.EventsService;
 import dev.quorate.admin.http.LocksService;
+import dev.quorate.admin.http.OutboxService;
 import dev.quorate.admin.http.QueriesService;
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.admin.http.TransactionsDocument;
@@ -249,7 +250,8 @@ class ConsoleIT {
                 """
                 const real = window.fetch;
                 window.fetch = async (path, options) =>
-                    path === 'v1/entities' ? Response.json(%s) : real(path, options);
+                    path === 'v1/entities' ? Response.json(%s)
+                        : path === 'v1/outbox' ? Response.json(%s) : real(path, options);
                 dispatchEvent(new Event('hashchange'));
                 """
                         .formatted(
@@ -258,7 +260,11 @@ class ConsoleIT {
                                                 List.of(
                                                         new EntitiesService.ListedType(
                                                                 MARKUP + "#once", 1200, 4096)),
-                                                ""))));
+                                                "")),
+                                ReportJson.write(
+                                        new OutboxService.OutboxDocument(
+                                                List.of(), List.of(), "", "", List.of(MARKUP)))));
+        awaitText("#outbox", "paused classes of tasks: " + MARKUP);
         awaitText("#entities", MARKUP + " (idempotency keys)1,200");
         verifyLayout("entities");
     }

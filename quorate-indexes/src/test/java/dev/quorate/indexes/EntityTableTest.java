@@ -18,7 +18,6 @@ import dev.quorate.tables.Tuple;
 import dev.quorate.tables.relation.Expr;
 import dev.quorate.tables.relation.Relation;
 import java.time.DayOfWeek;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -172,10 +171,7 @@ class EntityTableTest {
                         .and(
                                 column("placed")
                                         .eq(Instant.ofEpochMilli(5).atZone(ZoneOffset.ofHours(1))))
-                        .and(
-                                column("placed")
-                                        .plus(Duration.ofMillis(1))
-                                        .gt(Instant.ofEpochMilli(5)))
+                        .and(column("placed").floorTo(5).lt(Instant.ofEpochMilli(5).plusNanos(1)))
                         .and(column("due").in(List.of(LocalDate.ofEpochDay(2))))
                         .and(column("slot").eq(LocalDate.EPOCH.atTime(0, 0, 1)))
                         .and(column("id").eq(new UUID(0, 1)))
@@ -207,6 +203,8 @@ class EntityTableTest {
                         "[LocalDateTime]",
                         column("placed").lt(LocalDate.EPOCH),
                         "[Instant]",
+                        column("placed").plus(1).gt(Instant.EPOCH),
+                        "compare the column itself",
                         column("seen").eq("PAID"),
                         "contains()",
                         column("placed").gt(column("due")),
@@ -252,6 +250,10 @@ class EntityTableTest {
         assertThatThrownBy(
                         () -> computed.limit(1).where(column("at").gt(Instant.EPOCH.plusNanos(1))))
                 .hasMessageContaining("truncatedTo");
+        assertThatThrownBy(() -> computed.limit(1).where(column("at").gt(Instant.EPOCH)))
+                .hasMessageContaining("ge or lt");
+        assertThat(computed.limit(1).where(column("at").ge(Instant.EPOCH)).columns())
+                .isEqualTo(computed.columns());
         assertThatThrownBy(() -> Table.of("written", Column.foldedText("name")))
                 .hasMessageContaining("only an EntityTable");
     }

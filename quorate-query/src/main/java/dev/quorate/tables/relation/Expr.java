@@ -155,12 +155,12 @@ public final class Expr {
 
     /// A column is compared with times to the nanosecond, although it has only milliseconds.
     private Expr compare(Op next, Collection<?> others) {
-        if (op != Op.COLUMN
-                || others.isEmpty()
+        if (others.isEmpty()
                 || !others.stream().allMatch(one -> Values.droppedNanos(one).isPresent())) {
             return apply(next, others.toArray());
         }
-        return apply(Op.EXACT_TIME).apply(next, others.stream().map(Expr::exactTime).toArray());
+        return (op == Op.COLUMN ? apply(Op.EXACT_TIME) : this)
+                .apply(next, others.stream().map(Expr::exactTime).toArray());
     }
 
     private static Expr exactTime(Object time) {

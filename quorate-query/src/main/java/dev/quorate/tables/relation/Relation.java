@@ -55,7 +55,7 @@ public final class Relation {
                     InvalidInput.Problem.OUT_OF_RANGE,
                     "time",
                     "after a join, a grouping or a limit, times have only milliseconds; filter"
-                            + " before that step, or use truncatedTo(MILLIS)");
+                            + " before that step, or use ge or lt with truncatedTo(MILLIS)");
         }
     }
 

@@ -89,17 +89,18 @@ final class TypedConstants {
         }
     }
 
-    /// Whether it compares a column with a fraction of a millisecond, which only a scan's own rows
+    /// Whether its result depends on the fractions of a millisecond, which only a scan's own rows
     /// have.
     static boolean needsNanos(Expr expr) {
-        boolean isExact =
-                !expr.operands.isEmpty() && expr.operands.getFirst().op == Expr.Op.EXACT_TIME;
-        return expr.operands.stream()
-                .anyMatch(one ->
-                        isExact
-                                ? one.value instanceof BigDecimal millis
-                                        && millis.stripTrailingZeros().scale() > 0
-                                : needsNanos(one));
+        if (expr.operands.isEmpty() || expr.operands.getFirst().op != Expr.Op.EXACT_TIME) {
+            return expr.operands.stream().anyMatch(TypedConstants::needsNanos);
+        }
+        Expr bound = expr.operands.getLast();
+        // a negative duration is rounded up
+        return (expr.op != Expr.Op.GE && expr.op != Expr.Op.LT)
+                || !(bound.value instanceof BigDecimal millis)
+                || millis.stripTrailingZeros().scale() > 0
+                || (bound.given == Duration.class && millis.signum() <= 0);
     }
 
     private static Set<String> namesIn(Set<Class<?>> enums) {
@@ -113,19 +114,8 @@ final class TypedConstants {
     }
 
     private static void requireSameTime(Expr expr, Class<?> given, Set<Class<?>> classes) {
-        boolean hasInstants = classes.stream().anyMatch(INSTANTS::contains);
-        // such as the difference of two times
-        boolean takesSpans =
-                (hasInstants || classes.contains(LocalDateTime.class))
-                        && (expr.op == Expr.Op.PLUS
-                                || expr.op == Expr.Op.MINUS
-                                || expr.operands.stream()
-                                        .noneMatch(one ->
-                                                one.op == Expr.Op.COLUMN
-                                                        || one.op == Expr.Op.EXACT_TIME));
         if (!classes.contains(given)
-                && !(hasInstants && INSTANTS.contains(given))
-                && !(takesSpans && given == Duration.class)) {
+                && !(INSTANTS.contains(given) && classes.stream().anyMatch(INSTANTS::contains))) {
             throw refused(
                     expr,
                     "a constant of %s does not fit %s"
@@ -133,13 +123,27 @@ final class TypedConstants {
                                     given.getSimpleName(),
                                     classes.isEmpty() || classes.contains(Object.class)
                                             ? "a column of unknown unit; give a number, such as"
-                                                    + " toEpochMilli(), or declare the class of a"
-                                                    + " computed column"
+                                                  + " toEpochMilli(), or declare the class if it is"
+                                                  + " a computed column of the table"
                                             : classes.stream()
                                                             .map(Class::getSimpleName)
                                                             .sorted()
                                                             .toList()
                                                     + "; give one of the component's class"));
+        }
+        Expr.Op other = expr.operands.getFirst().op;
+        boolean isExact =
+                (ORDERS.contains(expr.op) || EQUALITIES.contains(expr.op))
+                        && (given == LocalDate.class
+                                ? other == Expr.Op.COLUMN
+                                : other == Expr.Op.EXACT_TIME
+                                        || other == Expr.Op.FLOOR
+                                        || other == Expr.Op.CALENDAR_FLOOR);
+        if (!isExact) {
+            throw refused(
+                    expr,
+                    "arithmetic and lists have only the column's whole numbers; compare the column"
+                            + " itself with a time, or give a number such as toEpochMilli()");
         }
     }
 

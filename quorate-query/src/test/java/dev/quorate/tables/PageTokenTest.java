@@ -1,0 +1,33 @@
+package dev.quorate.tables;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import org.junit.jupiter.api.Test;
+
+class PageTokenTest {
+    private static final Bytes QUERY = Bytes.utf8("query");
+
+    @Test
+    void aTokenFitsOnlyItsQuery() {
+        String token = PageToken.encode(QUERY, new BytesWriter().text("key").finish());
+        assertThat(PageToken.<String>decode(QUERY, token, BytesReader::text)).isEqualTo("key");
+        assertThatThrownBy(() -> PageToken.decode(Bytes.utf8("other"), token, BytesReader::text))
+                .hasMessageContaining("another table");
+    }
+
+    @Test
+    void aForgedPositionOfAnotherTypeIsRefused() {
+        String token = PageToken.encode(QUERY, Values.write(new BytesWriter(), "text").finish());
+        assertThatThrownBy(() ->
+                        PageToken.decode(
+                                QUERY,
+                                token,
+                                in -> Tuple.of(Values.read(in.rest(), ValueType.LONG))))
+                .isInstanceOf(InvalidInput.class)
+                .hasMessageContaining("damaged");
+    }
+}

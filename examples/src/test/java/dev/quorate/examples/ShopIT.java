@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ShopIT {
     private static final int ORDERS = Integer.getInteger("shop.orders", 2_000);
     private static final Duration OUTAGE = Duration.ofSeconds(Integer.getInteger("shop.outage", 3));
+    private static final int PATIENT_ORDERS = 5;
     private static final Duration LIMIT = Duration.ofMinutes(15);
 
     @TempDir Path directory;
@@ -44,10 +45,13 @@ class ShopIT {
 
     /// Places a fifth of the orders.
     private void place(int part, Duration timeout) throws IOException {
+        int from = part * ORDERS / 5;
+        // on a slow machine, a short timeout may end all orders before their charge
+        nodes.getFirst().execute("place %d %d %s".formatted(from, from + PATIENT_ORDERS, LIMIT));
         nodes.getFirst()
                 .execute(
                         "place %d %d %s"
-                                .formatted(part * ORDERS / 5, (part + 1) * ORDERS / 5, timeout));
+                                .formatted(from + PATIENT_ORDERS, from + ORDERS / 5, timeout));
     }
 
     @Test
@@ -86,7 +90,8 @@ class ShopIT {
                 .pollInterval(Duration.ofSeconds(2))
                 .until(() ->
                         System.nanoTime() - untilNanos > 0
-                                && command("outbox").contains("the task Charge threw"));
+                                && command("outbox", "order", "--failing", "--class", "Charge")
+                                        .contains("the task Charge threw"));
         payments.isDown = false;
         command("groups", "split", "1");
         place(3, LIMIT);

@@ -5,6 +5,6 @@ package dev.quorate.query;
 ///
 /// @hidden
 public interface RefusableInput {
-    /// What the client is told; empty if the cause may lie in the application.
+    /// The reason for the client; empty if the cause may lie in the application.
     String reasonForClient();
 }

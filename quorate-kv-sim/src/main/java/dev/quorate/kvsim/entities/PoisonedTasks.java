@@ -297,8 +297,9 @@ public final class PoisonedTasks {
 
     /// New tasks do not wait until all suspects have run.
     private void manySuspects() {
-        IntStream.range(1, CONCURRENCY).forEach(_ -> upload("{a}slow", Content.SLOW));
-        upload("{a}broken", Content.BROKEN);
+        // entities take turns, so the broken task is the last suspect only if each has its own
+        IntStream.range(1, CONCURRENCY).forEach(i -> upload("{a}slow" + i, Content.SLOW));
+        upload("{a}very broken", Content.BROKEN);
         cluster.await(
                 "the second crash",
                 LIMIT,

@@ -27,6 +27,7 @@ class ShopIT {
     private static final int ORDERS = Integer.getInteger("shop.orders", 2_000);
     private static final Duration OUTAGE = Duration.ofSeconds(Integer.getInteger("shop.outage", 3));
     private static final int PATIENT_ORDERS = 5;
+    private static final Duration PATIENCE = Duration.ofSeconds(40);
     private static final Duration LIMIT = Duration.ofMinutes(15);
 
     @TempDir Path directory;
@@ -46,8 +47,8 @@ class ShopIT {
     /// Places a fifth of the orders.
     private void place(int part, Duration timeout) throws IOException {
         int from = part * ORDERS / 5;
-        // on a slow machine, a short timeout may end all orders before their charge
-        nodes.getFirst().execute("place %d %d %s".formatted(from, from + PATIENT_ORDERS, LIMIT));
+        // on a slow machine, a short timeout may end all orders before their charge and reminder
+        nodes.getFirst().execute("place %d %d %s".formatted(from, from + PATIENT_ORDERS, PATIENCE));
         nodes.getFirst()
                 .execute(
                         "place %d %d %s"
@@ -84,8 +85,8 @@ class ShopIT {
         place(1, LIMIT);
         ExampleProcess.startAll(List.of(nodes.get(1)));
         payments.isDown = true;
-        long untilNanos = System.nanoTime() + OUTAGE.toNanos();
         place(2, OUTAGE.dividedBy(2));
+        long untilNanos = System.nanoTime() + OUTAGE.plus(PATIENCE.dividedBy(2)).toNanos();
         await().atMost(LIMIT)
                 .pollInterval(Duration.ofSeconds(2))
                 .until(() ->

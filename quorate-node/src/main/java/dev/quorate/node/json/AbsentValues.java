@@ -9,9 +9,11 @@ import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.impl.PropertyBasedCreator;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.quorate.mapping.KotlinType;
 import dev.quorate.mapping.jackson2.BeanShapes;
 import dev.quorate.service.Since;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -90,7 +92,9 @@ final class AbsentValues {
             for (SettableBeanProperty parameter : shape.parameters()) {
                 AnnotatedMember accessor = shape.accessors().get(parameter.getName());
                 if (accessor != null && !isAbsent.test(accessor)) {
-                    arguments.assignParameter(parameter, accessor.getValue(bean));
+                    arguments.assignParameter(
+                            parameter,
+                            boxed(accessor.getValue(bean), parameter.getType().getRawClass()));
                 }
             }
             Object copy =
@@ -98,9 +102,25 @@ final class AbsentValues {
                             ? creator.createFromObjectWith(context, all, arguments)
                             : creator.createUsingDefault(context);
             return bean.getClass().isInstance(copy) ? copy : null;
-        } catch (IOException | RuntimeException _) {
+        } catch (IOException | ReflectiveOperationException | RuntimeException _) {
             return null;
         }
+    }
+
+    /// The getter of a Kotlin value class returns what it wraps, and Kotlin's module needs the
+    /// wrapper.
+    private static @Nullable Object boxed(@Nullable Object value, Class<?> type)
+            throws ReflectiveOperationException {
+        for (Method method :
+                value == null || type.isInstance(value) || !KotlinType.isValueClass(type)
+                        ? new Method[0]
+                        : type.getDeclaredMethods()) {
+            if (method.getName().equals("box-impl")) {
+                ClassUtil.checkAndFixAccess(method, true);
+                return method.invoke(null, value);
+            }
+        }
+        return value;
     }
 
     private Shape shapeOf(Class<?> raw) {

@@ -70,6 +70,11 @@ final class CodeHash {
                     "java/(time/ZoneId\\.systemDefault|util/TimeZone\\.getDefault|util/Calendar\\.getInstance"
                         + "|text/SimpleDateFormat\\.<init>|sql/(Timestamp|Date)\\.(toLocal\\w+|valueOf))");
 
+    /// Further calls whose results differ between two moments, or two machines.
+    private static final Pattern SURROUNDINGS =
+            Pattern.compile(
+                    "java/(time/(Clock|InstantSource)\\.(instant|millis)\\(|time/ZoneId\\.systemDefault\\(|util/Date\\.<init>\\(\\)|util/Calendar\\.getInstance\\(|util/TimeZone\\.getDefault\\()");
+
     private final Class<?> root;
     private final Map<Class<?>, Optional<ClassModel>> models;
     private final Set<Used> reached = new HashSet<>();
@@ -85,6 +90,8 @@ final class CodeHash {
 
     private final Map<Class<?>, List<Class<?>>> subclasses;
     private boolean usesParameters;
+    private boolean readsSurroundings;
+    private final ConfigurationReads configuration = new ConfigurationReads();
 
     /// The methods of a class with one name, or the initializer of a static field.
     ///
@@ -288,6 +295,16 @@ final class CodeHash {
         return bodies.stream().anyMatch(one -> VARYING.matcher(one).find());
     }
 
+    /// Like [#varies], also for an injected clock and the zone of the machine.
+    boolean dependsOnSurroundings() {
+        return readsSurroundings || varies();
+    }
+
+    /// See [ConfigurationReads#describe].
+    String configuration() {
+        return configuration.describe(root);
+    }
+
     /// The hash in hexadecimal digits; empty without code.
     @Override
     public String toString() {
@@ -418,6 +435,10 @@ final class CodeHash {
         for (Used next = unread.poll(); next != null; next = unread.poll()) {
             read(next);
         }
+        String values = configuration();
+        if (!values.isEmpty()) {
+            bodies.add(values);
+        }
         boolean hasPositions =
                 bodies.stream()
                         .anyMatch(one ->
@@ -530,6 +551,7 @@ final class CodeHash {
     }
 
     private String textOf(Instruction instruction, Map<Label, Integer> targets) {
+        configuration.note(instruction, this::load);
         return switch (instruction) {
             case ConstantInstruction constant -> textOf(constant.constantValue());
             case FieldInstruction field -> {
@@ -567,6 +589,8 @@ final class CodeHash {
                         call.name().stringValue(),
                         call.type().stringValue());
                 String method = call.owner().asInternalName() + "." + call.name().stringValue();
+                readsSurroundings |=
+                        SURROUNDINGS.matcher(method + call.type().stringValue()).lookingAt();
                 yield (IN_SYSTEM_ZONE.matcher(method).matches()
                                 ? ZoneId.systemDefault().normalized() + " "
                                 : "")

@@ -53,7 +53,9 @@ public final class InvalidInput extends IllegalArgumentException implements Refu
     /// @hidden
     @Override
     public String reasonForClient() {
-        return problem == Problem.INVALID_TOKEN ? subject + ": " + detail : "";
+        return problem == Problem.INVALID_TOKEN || subject.equals(PageToken.SIZE)
+                ? subject + ": " + detail
+                : "";
     }
 
     /// The column or parameter.

@@ -30,4 +30,16 @@ class PageTokenTest {
                 .isInstanceOf(InvalidInput.class)
                 .hasMessageContaining("damaged");
     }
+
+    @Test
+    void aClientLearnsThatItsPageSizeIsWrong() {
+        for (int rows : new int[] {-1, 0, 5_001}) {
+            assertThatThrownBy(() -> PageToken.requireSize(rows))
+                    .isInstanceOfSatisfying(
+                            InvalidInput.class,
+                            refused ->
+                                    assertThat(refused.reasonForClient())
+                                            .contains("between 1 and 5000"));
+        }
+    }
 }

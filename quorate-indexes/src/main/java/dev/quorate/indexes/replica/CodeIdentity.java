@@ -1,10 +1,12 @@
 package dev.quorate.indexes.replica;
 
 import dev.quorate.mapping.TypeGraph;
+import dev.quorate.node.json.PureFunctions;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
 import java.io.File;
 import java.io.IOException;
+import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
@@ -49,15 +51,19 @@ final class CodeIdentity {
                 .sum();
     }
 
-    /// The hash of the class that has the code of a function. That of a lambda is in the class that
-    /// declares it, or in another one of the same source file.
+    /// The hash of the class that has the code of a function, and of the configuration that it
+    /// reads. That of a lambda is in the class that declares it, or in another one of the same
+    /// source file.
     static long ofFunction(Object function) {
-        return Stream.concat(
-                        Stream.of(function.getClass()),
-                        Stream.of(function.getClass().getNestHost().getNestMembers()))
-                .distinct()
-                .mapToLong(one -> Hash64.of(Bytes.wrap(TypeGraph.classFileOf(one))))
-                .sum();
+        String configuration =
+                function instanceof Serializable known ? PureFunctions.configurationOf(known) : "";
+        return (configuration.isEmpty() ? 0 : Hash64.of(Bytes.utf8(configuration)))
+                + Stream.concat(
+                                Stream.of(function.getClass()),
+                                Stream.of(function.getClass().getNestHost().getNestMembers()))
+                        .distinct()
+                        .mapToLong(one -> Hash64.of(Bytes.wrap(TypeGraph.classFileOf(one))))
+                        .sum();
     }
 
     /// The hash of the JVM's version and of all its class files and jars.

@@ -223,6 +223,7 @@ public final class Relation {
                             Evaluator.of(Expr.column(leftKeys.get(i)), columns)
                                     .requireOrdered()
                                     .type());
+            TypedConstants.checkKeys(leftKeys.get(i), plan, rightKeys.get(i), right.plan);
         }
         var _ = condition.test(PlanNode.concat(columns, right.columns));
         return new Relation(
@@ -256,7 +257,7 @@ public final class Relation {
     /// @throws InvalidInput if the token is damaged, or of a query with other constants or another
     ///   order. So compute a bound such as "a week ago" once for all pages
     public Page<Row> page(Queries queries, int rows, @Nullable String token) {
-        InvalidInput.requireRange("rows of a page", rows, 1, PageToken.PAGE_ROWS_MAX);
+        PageToken.requireSize(rows);
         if (plan.core() instanceof PlanNode.Sort sort && sort.limit() != PlanNode.Sort.UNLIMITED) {
             throw new InvalidInput(
                     InvalidInput.Problem.OUT_OF_RANGE,

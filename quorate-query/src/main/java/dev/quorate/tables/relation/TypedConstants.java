@@ -27,6 +27,9 @@ final class TypedConstants {
     private static final Set<Expr.Op> ORDERS =
             Set.of(Expr.Op.LT, Expr.Op.LE, Expr.Op.GT, Expr.Op.GE);
 
+    /// The unit of a computed column without a class, which may be any.
+    private static final String UNDECLARED = "undeclared";
+
     private TypedConstants() {}
 
     /// @param origins by the names of the columns
@@ -64,29 +67,62 @@ final class TypedConstants {
         }
     }
 
-    /// Two columns of times must count the same thing.
+    /// The keys of a join must count the same thing.
+    static void checkKeys(String leftKey, PlanNode left, String rightKey, PlanNode right) {
+        Set<String> units = new TreeSet<>(unitsOf(ColumnOrigin.of(left, leftKey)));
+        units.addAll(unitsOf(ColumnOrigin.of(right, rightKey)));
+        if (units.size() > 1) {
+            throw otherKinds(Expr.column(leftKey).eq(Expr.column(rightKey)), units);
+        }
+    }
+
+    /// Two columns of times must count the same thing. A duration may be added to any time that
+    /// counts milliseconds.
     private static void requireSameUnit(
             Expr expr, Function<String, @Nullable ColumnOrigin> origins) {
+        boolean isSum = expr.op == Expr.Op.PLUS || expr.op == Expr.Op.MINUS;
+        if (!isSum && !ORDERS.contains(expr.op) && !EQUALITIES.contains(expr.op)) {
+            return;
+        }
         Set<String> units = new TreeSet<>();
-        for (Expr operand :
-                ORDERS.contains(expr.op) || EQUALITIES.contains(expr.op)
-                        ? expr.operands
-                        : List.<Expr>of()) {
-            ColumnOrigin origin =
-                    operand.op == Expr.Op.COLUMN ? origins.apply((String) operand.value) : null;
-            for (Class<?> type : origin == null ? Set.<Class<?>>of() : origin.classes()) {
-                if (INSTANTS.contains(type) || OTHER_TIMES.contains(type)) {
-                    units.add((INSTANTS.contains(type) ? Instant.class : type).getSimpleName());
-                }
+        expr.operands.forEach(operand -> units.addAll(unitsOf(operand, origins)));
+        if (units.size() > 1
+                && expr.columns().size() > 1
+                && (!isSum || units.contains(LocalDate.class.getSimpleName()))) {
+            throw otherKinds(expr, units);
+        }
+    }
+
+    /// A column keeps its unit when a constant is added.
+    private static Set<String> unitsOf(
+            Expr operand, Function<String, @Nullable ColumnOrigin> origins) {
+        if (operand.op == Expr.Op.COLUMN) {
+            return unitsOf(origins.apply((String) operand.value));
+        }
+        boolean isShifted =
+                (operand.op == Expr.Op.PLUS || operand.op == Expr.Op.MINUS)
+                        && operand.operands.getLast().op == Expr.Op.CONSTANT;
+        return isShifted ? unitsOf(operand.operands.getFirst(), origins) : Set.of();
+    }
+
+    private static Set<String> unitsOf(@Nullable ColumnOrigin origin) {
+        Set<String> units = new TreeSet<>();
+        for (Class<?> type : origin == null ? Set.<Class<?>>of() : origin.classes()) {
+            if (INSTANTS.contains(type) || OTHER_TIMES.contains(type)) {
+                units.add((INSTANTS.contains(type) ? Instant.class : type).getSimpleName());
+            } else if (type == Object.class) {
+                units.add(UNDECLARED);
             }
         }
-        if (units.size() > 1 && expr.columns().size() > 1) {
-            throw refused(
-                    expr,
-                    "it compares times of the kinds "
-                            + units
-                            + "; compute a column of the same kind");
-        }
+        return units;
+    }
+
+    private static InvalidInput otherKinds(Expr expr, Set<String> units) {
+        return refused(
+                expr,
+                "it mixes times of the kinds "
+                        + units
+                        + "; compute a column of the same kind, and declare its class");
     }
 
     /// Whether its result depends on the fractions of a millisecond, which only a scan's own rows
@@ -114,6 +150,14 @@ final class TypedConstants {
     }
 
     private static void requireSameTime(Expr expr, Class<?> given, Set<Class<?>> classes) {
+        if (expr.op == Expr.Op.PLUS
+                || expr.op == Expr.Op.MINUS
+                || expr.operands.getFirst().op == Expr.Op.MINUS) {
+            throw refused(
+                    expr,
+                    "arithmetic has only the column's whole numbers; compare the column itself with"
+                            + " a time, or give a number such as toMillis()");
+        }
         if (!classes.contains(given)
                 && !(INSTANTS.contains(given) && classes.stream().anyMatch(INSTANTS::contains))) {
             throw refused(

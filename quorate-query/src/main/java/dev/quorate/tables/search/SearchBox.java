@@ -111,7 +111,7 @@ public final class SearchBox {
     /// @throws InvalidInput if the token is damaged, or of another search
     public Result search(
             Queries queries, @Nullable String typed, int count, @Nullable String token) {
-        InvalidInput.requireRange("hits of a page", count, 1, PageToken.PAGE_ROWS_MAX);
+        PageToken.requireSize(count);
         queries.requireVersion(ClusterFeature.SEARCH_BOXES.since(), "a search box");
         TypedText text =
                 TypedText.parse(

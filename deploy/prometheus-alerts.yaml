@@ -26,6 +26,14 @@ groups:
         expr: max by (job, kind, severity) (quorate_problems{kind=~"restore-incomplete|move-stuck"}) > 0
         for: 5m
         annotations: {summary: "A restore or a move has not ended: run quorate health"}
+      - alert: QuorateStandbyBehind
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"standby-lags|standby-stopped"}) > 0
+        for: 5m
+        annotations: {summary: "A standby does not follow its source: run quorate health"}
+      - alert: QuorateHandedOver
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"handed-over"}) > 0
+        for: 5m
+        annotations: {summary: "A cluster is closed in favor of its standby: run quorate health"}
       - alert: QuorateWritesStalled
         expr: max by (job, kind, severity) (quorate_problems{kind=~"writes-stalled"}) > 0
         for: 5m

@@ -40,6 +40,8 @@ module dev.quorate.node {
     exports dev.quorate.node.backup to
             dev.quorate.admin,
             dev.quorate.entities;
+    exports dev.quorate.node.standby to
+            dev.quorate.admin;
     exports dev.quorate.node.call to
             dev.quorate.entities,
             dev.quorate.kv,

@@ -9,11 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,7 +72,14 @@ class ShopIT {
             await().atMost(LIMIT)
                     .pollInterval(Duration.ofSeconds(2))
                     .until(() -> command("outbox").contains("All outboxes are empty"));
-            audit(payments, (long) supplied * OperatedShop.ITEMS);
+            assertThat(
+                            ShopAudit.check(
+                                    nodes.getFirst(),
+                                    payments,
+                                    ORDERS,
+                                    (long) supplied * OperatedShop.ITEMS))
+                    .containsKeys("declined", "timeout");
+            assertThat(payments.events.values()).anyMatch(events -> events.contains("REMINDER"));
         }
     }
 
@@ -99,44 +103,5 @@ class ShopIT {
         nodes.get(2).kill();
         ExampleProcess.startAll(List.of(nodes.get(2)));
         place(4, LIMIT);
-    }
-
-    private void audit(PaymentServer payments, long supplied) throws IOException {
-        Map<String, String> paid = new HashMap<>();
-        Map<String, Integer> cancelled = new TreeMap<>();
-        String[] orders = nodes.getFirst().execute("ends").split(",", -1);
-        for (String order : orders) {
-            String[] parts = order.split("=", -1);
-            // an attempt of a node that has lost its leadership may repeat an earlier one
-            assertThat(String.join(" ", payments.events.get(parts[0]).stream().distinct().toList()))
-                    .as("the webhooks of " + order)
-                    .matches(
-                            "PLACED (REMINDER )?"
-                                    + (parts[1].contains("-") ? "PAID" : "CANCELLED"));
-            if (parts[1].contains("-")) {
-                paid.put(parts[1], parts[0]);
-            } else {
-                cancelled.merge(parts[1], 1, Integer::sum);
-            }
-        }
-        System.out.println(
-                "paid: "
-                        + paid.size()
-                        + ", cancelled: "
-                        + cancelled
-                        + ", refunds: "
-                        + payments.refunds.size());
-        assertThat(orders.length).isEqualTo(ORDERS);
-        assertThat(payments.events.values()).anyMatch(events -> events.contains("REMINDER"));
-        assertThat(cancelled).containsKeys("declined", "timeout");
-        assertThat(Set.copyOf(payments.cards.values()).size())
-                .as("one id for each order")
-                .isEqualTo(payments.cards.size());
-        payments.cards.keySet().removeAll(payments.refunds);
-        assertThat(paid.equals(payments.cards))
-                .as("the payments are those of the paid orders")
-                .isTrue();
-        assertThat(nodes.getFirst().execute("left"))
-                .isEqualTo(Long.toString(supplied - paid.size()));
     }
 }

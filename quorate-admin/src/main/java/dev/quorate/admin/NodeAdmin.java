@@ -33,6 +33,7 @@ import dev.quorate.admin.http.QueriesService;
 import dev.quorate.admin.http.RedisUsersService;
 import dev.quorate.admin.http.SecurityService;
 import dev.quorate.admin.http.SlowLogDocument;
+import dev.quorate.admin.http.StandbyService;
 import dev.quorate.admin.http.TransactionsDocument;
 import dev.quorate.admin.http.UpgradeService;
 import dev.quorate.admin.http.UsersService;
@@ -159,7 +160,8 @@ public final class NodeAdmin implements AutoCloseable {
                                 new LocksService(node),
                                 new RedisUsersService(node),
                                 new EventsService(self, events::latest, peers),
-                                new ClusterBackupsService(node, peers));
+                                new ClusterBackupsService(node, peers),
+                                new StandbyService(node, backups));
         HttpService all = rules -> rules.register(new ForwardingService(node, peers), own);
         AdminAccess access = new AdminAccess(token, users);
         boolean trustsLocal = node.config().text(SettingKey.ADMIN_TRUST_LOCAL).equals("true");

@@ -6,6 +6,7 @@ import dev.quorate.admin.http.NodeReport;
 import dev.quorate.admin.metrics.DiskUsage;
 import dev.quorate.admin.metrics.NodeFigures;
 import dev.quorate.check.Mismatch;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.node.ClusterView;
@@ -70,6 +71,7 @@ final class Reports {
         NodeStatus status = quorate.status();
         Lifecycle lifecycle = status.lifecycle();
         RestoreState restore = StateRestore.of(quorate).incomplete();
+        ClosedState closed = quorate.closed();
         String hung = quorate.health().whyHung();
         return new ClusterInfo(
                 view.cluster().toString(),
@@ -88,7 +90,7 @@ final class Reports {
                 quorate.checks().mismatches().entrySet().stream()
                         .map(one -> Mismatch.message(one.getKey(), one.getValue()))
                         .toList(),
-                restore == null ? null : restore.refusal());
+                closed != null ? closed.refusal() : restore == null ? null : restore.refusal());
     }
 
     static NodeFigures figures(

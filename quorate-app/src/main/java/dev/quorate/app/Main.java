@@ -30,6 +30,7 @@ import dev.quorate.app.cli.RestoreCommand;
 import dev.quorate.app.cli.SafeToStopCommand;
 import dev.quorate.app.cli.SecretCommand;
 import dev.quorate.app.cli.SlowLogCommand;
+import dev.quorate.app.cli.StandbyCommand;
 import dev.quorate.app.cli.StartCommand;
 import dev.quorate.app.cli.StatusCommand;
 import dev.quorate.app.cli.TokenCommand;
@@ -113,6 +114,7 @@ public final class Main implements Runnable {
                     RecoverCommand.class,
                     BackupCommand.class,
                     RestoreCommand.class,
+                    StandbyCommand.class,
                     ChangesCommand.class,
                     ImportCommand.class,
                     ExportCommand.class,

@@ -142,6 +142,35 @@ public record BackupManifest(
         return List.of(first, VShardId.all().stream().filter(one -> !first.contains(one)).toList());
     }
 
+    /// The formats that the data of a cluster may have, from those of its machines.
+    public static List<String> formatsIn(MetadataView view, List<String> ofMachines) {
+        return formatsAt(view.version(), usedIn(view, ofMachines));
+    }
+
+    /// Whether both are equal, apart from the numbers that were issued.
+    public boolean equalsExceptNumbers(BackupManifest other) {
+        return formats.equals(other.formats)
+                && shapes.equals(other.shapes)
+                && metadata.catalog().equals(other.metadata.catalog())
+                && metadata.settings().equals(other.metadata.settings());
+    }
+
+    /// The highest version of each entity type that the rows may have.
+    public SortedMap<String, Integer> entityVersions() {
+        SortedMap<String, Integer> versions = new TreeMap<>();
+        for (String format : formats) {
+            if (format.startsWith(ENTITY)) {
+                Matcher versioned = VERSIONED.matcher(format);
+                boolean isLater = versioned.matches();
+                versions.merge(
+                        isLater ? versioned.group(1) : format.substring(ENTITY.length()),
+                        isLater ? Integer.parseInt(versioned.group(2)) : 1,
+                        Math::max);
+            }
+        }
+        return versions;
+    }
+
     /// See [SavedMetadata#skippingNumbers].
     public BackupManifest skippingNumbers() {
         return new BackupManifest(formats, owners, undivided, metadata.skippingNumbers(), shapes);

@@ -1,5 +1,6 @@
 package dev.quorate.placement;
 
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.DiskAlerts;
 import dev.quorate.metadata.GroupInfo;
@@ -91,6 +92,10 @@ public final class Layout {
     }
 
     private static String obstacle(MetadataView view) {
+        if (ClosedState.in(view) != null) {
+            return "A standby or a handed-over cluster moves no vShards: try again when it serves"
+                    + " clients.";
+        }
         if (RestoreState.in(view.settings()) != null) {
             return "A restore is incomplete: try again after it.";
         }

@@ -1,5 +1,6 @@
 package dev.quorate.placement;
 
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Decision;
 import dev.quorate.metadata.DecisionLog;
@@ -139,6 +140,7 @@ public final class Rebalancer {
                 || view.version() < Decision.VERSION
                 || Placement.isPaused(view)
                 || RestoreState.in(view.settings()) != null
+                || ClosedState.in(view) != null
                 || Placement.isUpgrading(view, new NodeInventory(view, SilentNodes.NONE))) {
             return List.of();
         }

@@ -4,6 +4,7 @@ import dev.quorate.api.UnknownCommand;
 import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.StoredReplica;
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.HostedServices;
@@ -15,6 +16,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RevivedUsers;
 import dev.quorate.metadata.RoutingChange;
+import dev.quorate.metadata.StandbyState;
 import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.metadata.VShardMoves;
@@ -91,6 +93,7 @@ final class RecoveryPlanner {
     }
 
     RecoveryDecision decide(long indexGap, long copyBytesMax) {
+        requireOpen();
         RecoveryPlan first = RecoveryPlan.of(metadata, survivors.nodes(), replicas, indexGap);
         try (SurvivingData data =
                 new SurvivingData(survivors, replicas, dataGroups(first), view, copyBytesMax)) {
@@ -121,6 +124,21 @@ final class RecoveryPlanner {
                     RecoveryRefused.needsMachines(String.valueOf(unknown.getMessage()));
             refused.initCause(unknown);
             throw refused;
+        }
+    }
+
+    /// A recovery would open the vShards (rule S10).
+    private void requireOpen() {
+        ClosedState closed = ClosedState.in(view);
+        if (closed != null) {
+            throw new RecoveryRefused(
+                    closed instanceof StandbyState
+                            ? "this cluster is a standby, whose data may be between two states:"
+                                    + " found a new one, and run `quorate standby follow` there, or"
+                                    + " `quorate restore --at latest` if the source is lost too"
+                            : "this cluster is handed over to its standby, so a recovery could make"
+                                    + " both writable: promote the standby, with --force if it must"
+                                    + " be, or restore the archive into a new cluster");
         }
     }
 

@@ -372,7 +372,12 @@ public final class SessionedMachine {
         movedIndex = entry.index();
         Bytes command =
                 switch (decision.work()) {
-                    case NONE -> Bytes.EMPTY;
+                    case NONE -> {
+                        if (change instanceof ShardChange.Resume) {
+                            forget.addAll(sessions.remove(change.vshard(), LoadParts::isPart));
+                        }
+                        yield Bytes.EMPTY;
+                    }
                     case LOAD -> {
                         ShardChange.Load load =
                                 LoadParts.joined((ShardChange.Load) change, sessions, forget);

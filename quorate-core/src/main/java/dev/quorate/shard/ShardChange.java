@@ -109,6 +109,10 @@ public sealed interface ShardChange {
         }
     }
 
+    /// Gives a vShard that a restore is loading to a later attempt, and keeps its rows (rule S3).
+    /// Pieces are numbered from 1 again, and those of earlier attempts are refused.
+    record Resume(VShardId vshard, long epoch, long attempt) implements ShardChange {}
+
     /// A [HandOver], [HandOverUnchanged] or [Activate] that names the copy on which it relies. The
     /// source records that, and the target refuses to activate any other copy.
     ///
@@ -140,6 +144,9 @@ public sealed interface ShardChange {
 
     /// The cluster version from which on this change may be in a log.
     default int since() {
+        if (this instanceof Resume) {
+            return ClusterFeature.STANDBYS.since();
+        }
         if (this instanceof Reload) {
             return ClusterFeature.RESULTS_ACROSS_RESTORES.since();
         }
@@ -174,6 +181,7 @@ public sealed interface ShardChange {
                     head(out, 12).i64(c.copyAttempt).i64(c.pieces).bytes(c.step.encode()).finish();
             case Locate _ -> head(out, 13).finish();
             case Reload c -> head(out, 14).i64(c.attempt).finish();
+            case Resume c -> head(out, 15).i64(c.attempt).finish();
         };
     }
 
@@ -212,6 +220,7 @@ public sealed interface ShardChange {
                     case 12 -> ofCopy(vshard, epoch, in);
                     case 13 -> new Locate(vshard, epoch);
                     case 14 -> new Reload(vshard, epoch, in.i64());
+                    case 15 -> new Resume(vshard, epoch, in.i64());
                     default -> throw new MalformedBytes("a change of kind " + kind);
                 };
         in.end();

@@ -233,6 +233,7 @@ public final class ShardTable {
                     isPaused(stampMicros) ? unchanged(LATER) : handOver(row, c, stampMicros);
             case ShardChange.Receive c -> receive(kept, c);
             case ShardChange.Reload c -> receive(kept, c.step());
+            case ShardChange.Resume c -> resume(row, c);
             case ShardChange.Load c -> load(row, c);
             case ShardChange.Activate c -> activate(row, c, stampMicros);
             case ShardChange.Discard c -> discard(row, c);
@@ -420,6 +421,17 @@ public final class ShardTable {
                                 0),
                         row)
                 : unchanged(REFUSED);
+    }
+
+    private static Decision resume(@Nullable ShardRow row, ShardChange.Resume change) {
+        if (row == null
+                || !is(row, RECEIVING, change.epoch())
+                || change.attempt() < row.attempt()) {
+            return unchanged(REFUSED);
+        }
+        return change.attempt() == row.attempt()
+                ? unchanged(DONE)
+                : to(row.as(RECEIVING, row.epoch(), change.attempt()), row);
     }
 
     private static Decision load(@Nullable ShardRow row, ShardChange.Load change) {

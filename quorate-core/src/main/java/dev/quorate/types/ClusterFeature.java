@@ -182,7 +182,10 @@ public enum ClusterFeature {
 
     /// Jobs and streams that open their views on replicas which have their columns. Before, they
     /// may fail during a rollout that changes a column.
-    VIEW_PRECONDITIONS(ClusterVersion.V7);
+    VIEW_PRECONDITIONS(ClusterVersion.V7),
+
+    /// Standby clusters, hand-overs, and segments that carry the metadata which a standby needs.
+    STANDBYS(ClusterVersion.V7);
 
     private final int since;
 

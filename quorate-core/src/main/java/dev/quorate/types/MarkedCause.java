@@ -17,7 +17,13 @@ public enum MarkedCause {
     RESULT_TOO_LARGE("the result of one node exceeds "),
 
     /// The quota of sequences is used up.
-    SEQUENCES_FULL("Drop unused sequences with sequences().drop.");
+    SEQUENCES_FULL("Drop unused sequences with sequences().drop."),
+
+    /// The cluster is a standby.
+    STANDBY("this cluster is a standby, "),
+
+    /// The cluster is closed in favor of its standby.
+    HANDED_OVER("this cluster is handed over to its standby, ");
 
     private static final Pattern CODE =
             Pattern.compile("(?:entry [0-9]+ of the batch: )?([A-Z_]+): (.*)", Pattern.DOTALL);

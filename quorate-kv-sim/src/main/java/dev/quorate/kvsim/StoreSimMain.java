@@ -32,6 +32,7 @@ public final class StoreSimMain {
                         TransactionScenario.values(),
                         BankScenario.values(),
                         ArchiveScenario.values(),
+                        StandbyScenario.values(),
                         QueryScenario.values(),
                         GrayScenario.values(),
                         AccessScenario.values(),

@@ -1,5 +1,7 @@
 package dev.quorate.node;
 
+import dev.quorate.api.ClusterRole;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.node.call.RemoteParts;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
@@ -38,6 +40,19 @@ public interface Cluster {
     /// @hidden
     default String whyClientsLeave() {
         return "";
+    }
+
+    /// Why the cluster serves no clients; null if it does. Does not block.
+    ///
+    /// @hidden
+    default @Nullable ClosedState closed() {
+        return null;
+    }
+
+    /// Whether the cluster serves clients, as far as this node has seen. Does not block.
+    default ClusterRole role() {
+        ClosedState closed = closed();
+        return closed == null ? ClusterRole.ACTIVE : closed.role();
     }
 
     /// Time and timers for code that retries requests to this cluster.

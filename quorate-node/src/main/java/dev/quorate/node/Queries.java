@@ -5,6 +5,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.gather.CallEndpoint;
 import dev.quorate.gather.QueryReply;
 import dev.quorate.gather.QueryRequest;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.node.boundary.HandlerScope;
 import dev.quorate.node.call.BodyScope;
 import dev.quorate.node.call.view.OpenSnapshot;
@@ -616,6 +617,10 @@ public final class Queries {
     /// Begins a query that reads vShards.
     private RunningQuery begin(String name, long deadlineNanos) {
         HandlerScope.requireOutside();
+        ClosedState closed = ClosedState.in(host.metadata());
+        if (closed != null) {
+            throw new RejectedException(closed.rejection());
+        }
         boolean waitsForLocks =
                 options.level instanceof ReadLevel.Linearizable
                         || options.level instanceof ReadLevel.Lease;

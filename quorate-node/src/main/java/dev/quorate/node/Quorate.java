@@ -4,6 +4,7 @@ import dev.quorate.api.StateMachineFactory;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Tasks;
 import dev.quorate.entity.wire.OutboxHost;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Founders.Plan;
 import dev.quorate.node.call.ClientNode;
@@ -305,6 +306,12 @@ public final class Quorate implements Cluster, AutoCloseable {
         return parts.gateway().clusterMicros();
     }
 
+    /// @hidden
+    @Override
+    public @Nullable ClosedState closed() {
+        return parts.groupZero().closed();
+    }
+
     @Override
     public Shards shards() {
         return shards;
@@ -353,6 +360,11 @@ public final class Quorate implements Cluster, AutoCloseable {
             @Override
             public long clusterMicros() {
                 return Quorate.this.clusterMicros();
+            }
+
+            @Override
+            public @Nullable ClosedState closed() {
+                return Quorate.this.closed();
             }
 
             @Override
@@ -553,7 +565,8 @@ public final class Quorate implements Cluster, AutoCloseable {
                 parts.groupZero(),
                 newWholeState(),
                 VShardId.all(),
-                entities.node.entities());
+                entities.node.entities(),
+                entities.node.versions());
     }
 
     /// The nodes of the cluster.

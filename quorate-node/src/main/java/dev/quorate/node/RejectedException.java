@@ -1,5 +1,6 @@
 package dev.quorate.node;
 
+import dev.quorate.api.ClusterRole;
 import dev.quorate.api.Outcome;
 import dev.quorate.message.NotAppliedException;
 
@@ -18,6 +19,12 @@ public sealed class RejectedException extends NotAppliedException permits Servic
     /// The outcome with its reason, and whether to retry.
     public Outcome.Rejected outcome() {
         return outcome;
+    }
+
+    /// The role of the cluster if that is the cause: it is a standby, or handed over to one.
+    /// Otherwise [ClusterRole#ACTIVE].
+    public ClusterRole role() {
+        return ClusterRole.causing(outcome);
     }
 
     @Override

@@ -1,36 +1,31 @@
 package dev.quorate.node;
 
-import dev.quorate.api.Outcome;
 import dev.quorate.backup.MetadataRestore;
-import dev.quorate.backup.PieceLoads;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RestoreState.Stage;
 import dev.quorate.metadata.RestoreStep;
-import dev.quorate.metadata.RoutingTable;
+import dev.quorate.metadata.ServiceVersions;
+import dev.quorate.metadata.StandbyState;
 import dev.quorate.metadata.rules.RestoreRules;
-import dev.quorate.node.ShardChangeSender.ForGroup;
 import dev.quorate.node.WholeState.Failed;
+import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.ProgramShapes;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.runtime.RequestGateway;
-import dev.quorate.shard.ShardAnswer;
-import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -41,11 +36,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @hidden
 public final class StateRestore {
-    private static final Duration STEP = Duration.ofSeconds(60);
 
     // A vShard is closed under attempt 1. Each higher attempt first removes all that it holds.
     private static final long LOADING = 2;
     private static final long CANCELLING = 3;
+
+    /// Above the attempts of all loaders of a standby (rule S10).
+    private static final long CANCELLING_STANDBY = Long.MAX_VALUE;
 
     private static final int METADATA_ATTEMPTS = 20;
 
@@ -54,13 +51,16 @@ public final class StateRestore {
     private final WholeState state;
     private final List<VShardId> vshards;
     private final @Nullable EntityHost entities;
+    private final ClientNode.Versions versions;
 
     StateRestore(
             RequestGateway gateway,
             GroupZero zero,
             WholeState state,
             List<VShardId> vshards,
-            @Nullable EntityHost entities) {
+            @Nullable EntityHost entities,
+            ClientNode.Versions versions) {
+        this.versions = versions;
         this.entities = entities;
         this.zero = zero;
         this.vshards = vshards;
@@ -77,6 +77,49 @@ public final class StateRestore {
         if (!refusal.isEmpty()) {
             throw new WholeState.Failed(refusal);
         }
+    }
+
+    /// Begins to use the versions of entity types that rows may have, so that no node with an
+    /// earlier program starts any more.
+    ///
+    /// @return a version that is not active yet, as text; empty if all are
+    /// @hidden
+    public String activate(Map<String, Integer> entityVersions) {
+        String waiting = "";
+        for (Map.Entry<String, Integer> type : entityVersions.entrySet()) {
+            if (!versions.activate(type.getKey(), type.getValue())) {
+                waiting =
+                        "version %d of entity %s, which %s lack"
+                                .formatted(
+                                        type.getValue(),
+                                        type.getKey(),
+                                        new ServiceVersions(zero.view())
+                                                .lacking(type.getKey(), type.getValue()));
+            }
+        }
+        return waiting;
+    }
+
+    /// The vShards that a restore covers, ascending.
+    ///
+    /// @hidden
+    public List<VShardId> vshards() {
+        return vshards;
+    }
+
+    /// The vShards of a restore, as it loads them.
+    ///
+    /// @param number from [#begin]
+    /// @hidden
+    public ClosedShards shards(long number) {
+        return shards(number, LOADING);
+    }
+
+    /// The same for another attempt.
+    ///
+    /// @hidden
+    public ClosedShards shards(long number, long attempt) {
+        return new ClosedShards(changes, zero, number, attempt);
     }
 
     /// The pieces of an application's backup as this cluster loads them: adapted services need
@@ -111,7 +154,12 @@ public final class StateRestore {
     ///   incomplete
     public long begin(String name, Consumer<List<GroupId>> check) {
         String word = name.replace(' ', '_');
-        RestoreState restore = RestoreState.in(state.confirmed().settings());
+        MetadataView view = state.confirmed();
+        ClosedState closed = ClosedState.in(view);
+        if (closed != null) { // S10
+            throw new Failed(closed.refusal());
+        }
+        RestoreState restore = RestoreState.in(view.settings());
         if (restore != null
                 && restore.stage() != Stage.CLOSING
                 && restore.stage() != Stage.LOADING) {
@@ -142,8 +190,7 @@ public final class StateRestore {
     private void close(RestoreState restore, Consumer<List<GroupId>> check) {
         List<GroupId> owners = WholeState.owners(state.confirmed());
         try {
-            if (send(vshards, vshard -> new ShardChange.Restore(vshard, restore.number()))
-                    .contains(ShardAnswer.REFUSED)) {
+            if (!shards(restore.number()).close(vshards)) {
                 throw new Failed("the groups did not all accept a restore; repeat it");
             }
             check.accept(owners);
@@ -176,13 +223,18 @@ public final class StateRestore {
     }
 
     private void reopen(RestoreState restore) {
-        long number = restore.number();
+        ClosedShards shards =
+                shards(
+                        restore.number(),
+                        restore.name().equals(StandbyState.RESTORE)
+                                ? CANCELLING_STANDBY
+                                : CANCELLING);
         // also vShards that were never closed, since a late step could still close them
-        send(vshards, vshard -> new ShardChange.Restore(vshard, number));
+        var _ = shards.close(vshards);
         if (restore.stage() == Stage.CANCELLING) {
-            send(vshards, vshard -> emptying(vshard, number, CANCELLING));
+            var _ = shards.empty(vshards);
         }
-        send(vshards, vshard -> new ShardChange.Activate(vshard, number, 0));
+        shards.withdraw(vshards);
         enter(restore.at(Stage.CANCELLED));
     }
 
@@ -206,14 +258,7 @@ public final class StateRestore {
     }
 
     private long commit(MetadataEntry entry) {
-        return switch (zero.propose(entry)) {
-            case Outcome.Applied applied -> applied.at().index();
-            case Outcome.Rejected refused -> throw new Failed(refused.sentence());
-            case Outcome.Unknown(String why) ->
-                    throw new Failed(
-                            "the metadata (group 0) does not answer, so repeat the command: "
-                                    + why);
-        };
+        return ClosedStates.commit(zero, entry);
     }
 
     /// Loads the application's part of group 0, or what an interruption has left of it.
@@ -245,7 +290,7 @@ public final class StateRestore {
     /// Empties all vShards that have not begun to load, which otherwise happens before the first
     /// piece of each.
     public void emptyAll(long number) {
-        send(vshards, vshard -> emptying(vshard, number, LOADING));
+        var _ = shards(number).empty(vshards);
     }
 
     /// Loads a vShard, unless it was loaded before the restore was interrupted.
@@ -257,7 +302,7 @@ public final class StateRestore {
     public void load(long number, VShardId vshard, Iterable<Bytes> pieces, long stampMicros) {
         if (isLoading(number, vshard)) {
             send(number, vshard, 0, pieces);
-            require(new ShardChange.Activate(vshard, number, stampMicros));
+            activate(number, vshard, stampMicros);
         }
     }
 
@@ -266,7 +311,7 @@ public final class StateRestore {
     ///
     /// @throws Failed if its group does not answer
     public boolean isLoading(long number, VShardId vshard) {
-        return isDone(emptying(vshard, number, LOADING));
+        return !shards(number).empty(List.of(vshard)).isEmpty();
     }
 
     /// Loads a part of a vShard. After an interruption the same pieces must be loaded again, in the
@@ -276,21 +321,20 @@ public final class StateRestore {
     /// @return the number with these
     /// @throws Failed if its group does not answer
     public long load(long number, VShardId vshard, long before, Iterable<Bytes> pieces) {
-        if (before == 0) {
-            require(emptying(vshard, number, LOADING));
+        if (before == 0 && !isLoading(number, vshard)) {
+            throw ClosedShards.takenOver(vshard);
         }
         return send(number, vshard, before, pieces);
     }
 
     private long send(long number, VShardId vshard, long before, Iterable<Bytes> pieces) {
-        long count = before;
+        ClosedShards shards = shards(number);
+        shards.skip(vshard, before);
         for (Bytes piece : pieces) {
-            List<ShardChange> loads =
-                    PieceLoads.of(new ShardChange.Receive(vshard, number, LOADING), count, piece);
-            loads.forEach(this::require);
-            count += loads.size();
+            shards.load(vshard, piece);
+            shards.flush();
         }
-        return count;
+        return shards.pieces(vshard);
     }
 
     /// Ends the loading of a vShard: clients can use it.
@@ -298,7 +342,7 @@ public final class StateRestore {
     /// @param stampMicros as for [#load]
     /// @throws Failed if its group does not answer
     public void activate(long number, VShardId vshard, long stampMicros) {
-        require(new ShardChange.Activate(vshard, number, stampMicros));
+        shards(number).open(List.of(vshard), stampMicros);
     }
 
     /// Ends the restore after all vShards were loaded.
@@ -307,6 +351,20 @@ public final class StateRestore {
     /// @throws Failed if it was cancelled
     public void end(String name, long number) {
         enter(new RestoreState(name.replace(' ', '_'), number, Stage.DONE));
+    }
+
+    /// Ends a standby whose vShards are open, and with it its restore.
+    ///
+    /// @param sentence about its promotion, for the operator
+    /// @hidden
+    public void endStandby(StandbyState standby, String sentence) {
+        long _ =
+                commit(
+                        new MetadataEntry.Batch(
+                                List.of(
+                                        new RestoreStep(standby.restore().at(Stage.DONE)),
+                                        new MetadataEntry.SetClusterSetting(
+                                                StandbyState.PROMOTED, sentence))));
     }
 
     /// Ends the incomplete restore. Unlike [#end(String, long)], it does not notice a cancellation
@@ -324,40 +382,5 @@ public final class StateRestore {
         return settings.getOrDefault(RestoreState.INCOMPLETE, "")
                 + '/'
                 + settings.getOrDefault(RestoreState.LAST, "");
-    }
-
-    /// The step that begins an attempt, and removes the vShard's data.
-    private ShardChange emptying(VShardId vshard, long number, long attempt) {
-        ShardChange.Reload reload = new ShardChange.Reload(vshard, number, attempt);
-        return ClusterFeature.RESULTS_ACROSS_RESTORES.isIn(zero.view().version())
-                ? reload
-                : reload.step();
-    }
-
-    private void require(ShardChange change) {
-        if (!isDone(change)) {
-            throw new Failed(
-                    change.vshard()
-                            + " takes no more data: the restore was cancelled, or another node has"
-                            + " continued it");
-        }
-    }
-
-    private boolean isDone(ShardChange change) {
-        return send(List.of(change.vshard()), _ -> change).getFirst() == ShardAnswer.DONE;
-    }
-
-    /// Sends a step to the owners of vShards. After a move they refuse it, since their epoch is
-    /// higher.
-    private List<ShardAnswer> send(List<VShardId> some, Function<VShardId, ShardChange> step) {
-        RoutingTable routing = zero.view().routing();
-        List<ForGroup> steps =
-                some.stream()
-                        .map(vshard ->
-                                new ForGroup(
-                                        Objects.requireNonNull(routing.groupOf(vshard)),
-                                        step.apply(vshard)))
-                        .toList();
-        return changes.decided(steps, STEP, ", so the restore is incomplete: repeat the command");
     }
 }

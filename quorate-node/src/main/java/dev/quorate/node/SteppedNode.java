@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeInput;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.node.boundary.NodeBoundary;
@@ -63,6 +64,7 @@ public final class SteppedNode implements Cluster {
     private @Nullable EntityHost entities;
     private @Nullable RemoteParts remote;
     private long bootEpoch;
+    private boolean seesEveryEntry;
     private @Nullable LongSupplier clusterMicros;
     private @Nullable LongSupplier latestMicros;
     private ClientNode.Versions versions = ClientNode.Versions.ALL;
@@ -101,7 +103,7 @@ public final class SteppedNode implements Cluster {
             tracker.publish();
         } else if (effect instanceof NodeEffect.MetadataApplied(var _, var state)) {
             // the calls of clients also wait for entries that change nothing
-            if (remote != null && state.index() > zero.view().index()) {
+            if ((remote != null || seesEveryEntry) && state.index() > zero.view().index()) {
                 zero.update(state.view());
             }
         } else if (effect instanceof NodeEffect.LeaderChanged(var group, long term, var leader)) {
@@ -138,6 +140,11 @@ public final class SteppedNode implements Cluster {
     }
 
     @Override
+    public @Nullable ClosedState closed() {
+        return zero.closed();
+    }
+
+    @Override
     public Shards shards() {
         return shards;
     }
@@ -150,6 +157,11 @@ public final class SteppedNode implements Cluster {
     @Override
     public long clusterMicros() {
         return gateway.clusterMicros();
+    }
+
+    /// Lets the view also advance with entries of group 0 that change nothing, as on a real node.
+    public void seeEveryEntry() {
+        seesEveryEntry = true;
     }
 
     /// Reports the state of a link. Without this, the view has no links.
@@ -177,7 +189,7 @@ public final class SteppedNode implements Cluster {
 
     /// See [Quorate#restore].
     public StateRestore restore() {
-        return new StateRestore(gateway, zero, wholeState(), vshards, entities);
+        return new StateRestore(gateway, zero, wholeState(), vshards, entities, versions);
     }
 
     /// Announces this node's services, once, before [#newTransactionClient].

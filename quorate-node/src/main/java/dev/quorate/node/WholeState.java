@@ -1,5 +1,6 @@
 package dev.quorate.node;
 
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.VShardMoves;
@@ -144,6 +145,10 @@ public final class WholeState {
     }
 
     private static void requireNoRestore(MetadataView before, MetadataView now) {
+        ClosedState closed = ClosedState.in(now);
+        if (closed != null) {
+            throw new Failed(closed.refusal());
+        }
         RestoreState restore = RestoreState.in(now.settings());
         if (restore != null) {
             throw new Failed(restore.refusal());
@@ -212,8 +217,13 @@ public final class WholeState {
         return view;
     }
 
+    /// The state of a standby or a hand-over.
+    public ClosedStates closedStates() {
+        return new ClosedStates(zero);
+    }
+
     /// The group of each vShard according to group 0.
-    static List<GroupId> owners(MetadataView view) {
+    public static List<GroupId> owners(MetadataView view) {
         List<GroupId> owners = new ArrayList<>();
         for (int vshard = 0; vshard < VShardId.COUNT; vshard++) {
             GroupId owner = view.routing().groupOf(new VShardId(vshard));

@@ -398,12 +398,20 @@ public enum Scenario {
         private @Nullable Shape drawn;
         @Nullable Simulation played;
 
+        /// Distinguishes the clusters of one run; 0 for the first.
+        final long salt;
+
         Draw(long seed, Variant variant, SimTrace trace) {
+            this(seed, variant, trace, 0);
+        }
+
+        Draw(long seed, Variant variant, SimTrace trace, long salt) {
+            this.salt = salt;
             this.seed = seed;
             this.variant = variant;
             this.trace = trace;
             // not the simulation's own sequence, so that the choices inside it are independent
-            random = new Prng(seed ^ 0x5CE7A210L);
+            random = new Prng(seed ^ salt ^ 0x5CE7A210L);
         }
 
         /// The size of the run: as drawn from the seed, reduced by the variant.

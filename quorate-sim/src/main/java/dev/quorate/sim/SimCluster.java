@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// One run of an [ApplicationScenario]: access to the processes, disks and time of its
 /// [Simulation].
 public final class SimCluster {
+    /// How far the time of a further cluster may be behind.
+    private static final Duration SLICE = Duration.ofMillis(2);
+
     private final String label;
     private final Scenario.Draw draw;
     private @Nullable World world;
@@ -56,11 +59,31 @@ public final class SimCluster {
                         draw.variant,
                         reduced,
                         draw.trace,
-                        new Machines(application));
+                        new Machines(application),
+                        draw.salt);
         created.application = application;
         created.firstBuild = build;
         created.prefersCompact = prefersCompact;
         create(created, Workload::new);
+    }
+
+    /// A further cluster of this run, with its own nodes, network and faults. Its time passes with
+    /// that of this cluster, so it must be created at once, and must not be run itself.
+    ///
+    /// @hidden
+    public SimCluster another() {
+        SimCluster other =
+                new SimCluster(
+                        label,
+                        new Scenario.Draw(
+                                draw.seed, draw.variant, draw.trace, draw.random.nextLong()));
+        after(0, () -> accompany(other));
+        return other;
+    }
+
+    private void accompany(SimCluster other) {
+        other.simulation().run(Duration.ofNanos(world().nowNanos() - other.world().nowNanos()));
+        after(SLICE.toNanos(), () -> accompany(other));
     }
 
     /// Lets [#create] found a compact cluster, as far as its nodes allow that.

@@ -1,6 +1,9 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.api.ClusterRole;
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
@@ -8,7 +11,7 @@ import dev.quorate.node.StateRestore;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.ArchiveDrain;
-import dev.quorate.node.archive.ArchiveHost;
+import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.BackupCompletion;
@@ -17,9 +20,11 @@ import dev.quorate.node.archive.BackupSchedule;
 import dev.quorate.node.archive.LocationClaim;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ClusterExport;
+import dev.quorate.node.objects.Keyring;
 import dev.quorate.node.objects.ObjectStore;
 import dev.quorate.node.objects.RequestRetries;
 import dev.quorate.node.objects.TargetAddress;
+import dev.quorate.node.standby.StandbyHost;
 import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.PrintableText;
@@ -52,7 +57,8 @@ public final class BackupJobs implements AutoCloseable {
     private final Function<Throwable, @Nullable String> explanation;
     private final JobCounters counters = new JobCounters();
     private final ClusterDuties duties;
-    private final ArchiveHost host;
+    private final StandbyHost host;
+    private final StandbyJobs standby;
 
     /// Has what a restore has downloaded.
     private final Path downloads;
@@ -86,6 +92,31 @@ public final class BackupJobs implements AutoCloseable {
         host = new NodeArchiveHost(node, this);
         duties = new ClusterDuties(node, host, home);
         duties.start();
+        standby = new StandbyJobs(host);
+    }
+
+    /// This node's part in a standby or a hand-over.
+    public StandbyJobs standby() {
+        return standby;
+    }
+
+    /// Starts to make this empty cluster the standby of an archive.
+    ///
+    /// @throws IllegalArgumentException if another job runs
+    public void follow(TargetAddress source) {
+        start("restore", source, () -> standby.follow(source));
+    }
+
+    /// Whether this cluster is a standby.
+    public boolean isStandby() {
+        return node.role() == ClusterRole.STANDBY;
+    }
+
+    private void requireOpen() {
+        ClosedState closed = node.closed();
+        if (closed != null) {
+            throw new IllegalArgumentException(StandbyJobs.sentence(closed.refusal()));
+        }
     }
 
     synchronized boolean isIdle() {
@@ -94,7 +125,9 @@ public final class BackupJobs implements AutoCloseable {
 
     /// Begins a backup for the schedule or the archive, unless another job or a restore runs.
     synchronized void backupIfIdle(TargetAddress target, Duration spared) {
-        if (isIdle() && RestoreState.in(node.settings().all().now()) == null) {
+        if (isIdle()
+                && node.closed() == null
+                && RestoreState.in(node.settings().all().now()) == null) {
             int keep = duties.keepIn(target);
             start("backup", target, () -> write(target, keep, spared));
         }
@@ -135,6 +168,7 @@ public final class BackupJobs implements AutoCloseable {
     /// @param keep how many backups remain, with the new one; 0 for all
     public void backup(TargetAddress target, int keep) {
         BackupSchedule schedule = duties.schedule();
+        requireOpen();
         requireSameKeys(target, schedule == null ? null : schedule.target());
         requireSameKeys(target, duties.archiveTarget());
         start("backup", target, () -> write(target, keep, Duration.ZERO));
@@ -292,6 +326,7 @@ public final class BackupJobs implements AutoCloseable {
     /// @param keep as for [#backup(TargetAddress, int)]
     public void archive(TargetAddress target, int keep) throws IOException {
         TargetAddress present = duties.archiveTarget();
+        requireOpen();
         requireValid(target);
         requireSameKeys(target, present);
         if (present != null && !present.equals(target)) {
@@ -300,6 +335,7 @@ public final class BackupJobs implements AutoCloseable {
         }
         refusing(() -> {
             BackupCatalog.at(target).requireTarget(node.view().cluster());
+            requireUnsealed(target);
             if (!new ClusterExport(node).isStore()) {
                 throw new BackupFailed(
                         "Only the key-value store and entities archive changes: take backups of"
@@ -307,6 +343,20 @@ public final class BackupJobs implements AutoCloseable {
             }
         });
         start("backup", target, () -> archived(target, keep));
+    }
+
+    private static void requireUnsealed(TargetAddress target) throws IOException {
+        ArchiveSegment.Header head;
+        try {
+            head = BackupCatalog.at(target).segments().confirmedHead(0);
+        } catch (Keyring.WrongKey _) {
+            return; // the archive reports it
+        }
+        if (head != null && head.ending() instanceof ArchiveSegment.Ending.Seal) {
+            throw new BackupFailed(
+                    "A standby has sealed the archive in %s, so it takes no further changes: name another location."
+                            .formatted(target));
+        }
     }
 
     private String archived(TargetAddress target, int keep) throws IOException {
@@ -356,7 +406,11 @@ public final class BackupJobs implements AutoCloseable {
                                             Objects.toString(duties.archiveTarget(), "none"),
                                             schedule == null ? "none" : schedule.target()));
         }
-        String restorable = isArchived ? drain(forces) : "";
+        boolean isSealed = node.closed() instanceof HandOverState handOver && handOver.isSealed();
+        if (isArchived && !isSealed) {
+            requireOpen(); // the end of a hand-over needs the archive
+        }
+        String restorable = isArchived && !isSealed ? drain(forces) : "";
         refusing(() -> {
             if (isScheduled) {
                 node.settings().set(ArchiveSettings.SCHEDULE, "");
@@ -395,6 +449,7 @@ public final class BackupJobs implements AutoCloseable {
     /// running backup is cancelled, so that it removes its files.
     @Override
     public void close() {
+        standby.close();
         duties.close();
         if (cancel("backup")) {
             awaitEnd();
@@ -435,6 +490,7 @@ public final class BackupJobs implements AutoCloseable {
 
     /// Like [#restore(Path, RestorePoint)] for any location.
     public void restore(TargetAddress source, RestorePoint point) {
+        requireOpen();
         start(
                 "restore",
                 source,

@@ -1,13 +1,16 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.backup.BackupManifest;
+import dev.quorate.backup.RowChange;
 import dev.quorate.metadata.ObserverRights;
+import dev.quorate.node.ClosedShards;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.backup.ChangeLoader;
 import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.node.backup.ClusterImport;
 import dev.quorate.node.objects.DirectoryStore;
@@ -19,6 +22,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -161,37 +165,41 @@ final class BackupLoader {
                         restore, groups, name, source.manifest(content).skippingNumbers());
         long number = target.number();
         String users = restoreUsers(saved, number);
-        long[] pieces = new long[VShardId.COUNT];
-        VShardWorkers.forAll(
-                VShardId.all(),
-                vshard -> {
-                    pieces[vshard.value()] = -1;
-                    if (restore.isLoading(number, vshard)) {
-                        pieces[vshard.value()] =
-                                restore.load(
-                                        number,
-                                        vshard,
-                                        0,
-                                        () -> counters.counting(source.pieces(content, vshard)));
-                    }
-                    return "";
-                });
-        ChangeLoader changes = new ChangeLoader(restore, number, pieces, counters);
-        try (LaterChanges in = LaterChanges.required(source)) {
-            changes.load(in, untilMicros);
+        ClosedShards shards = restore.shards(number);
+        List<VShardId> loading = shards.empty(VShardId.all());
+        counters.addVShards(VShardId.COUNT - loading.size());
+        for (VShardId vshard : loading) {
+            counters.counting(source.pieces(content, vshard))
+                    .forEachRemaining(piece -> shards.load(vshard, piece));
+            counters.addVShards(1);
         }
-        VShardWorkers.forAll(
-                VShardId.all(),
-                vshard -> {
-                    if (changes.end(vshard)) {
-                        restore.activate(number, vshard, untilMicros);
-                    }
-                    counters.addVShards(1);
-                    return "";
-                });
+        try (LaterChanges in = LaterChanges.required(source)) {
+            loadChanges(in, untilMicros, Set.copyOf(loading), new ChangeLoader(shards));
+        }
+        shards.open(loading, untilMicros);
         target.end();
         return "The state of %s is restored, from backup %s and the changes after it.%s"
                 .formatted(moment, content.id(), users + target.remarks());
+    }
+
+    /// @param loading the vShards that an interrupted restore has not opened
+    private void loadChanges(
+            LaterChanges in, long untilMicros, Set<VShardId> loading, ChangeLoader loader)
+            throws IOException {
+        ChangeReader.Frame frame = in.next();
+        while (frame != null && frame.untilMicros() < untilMicros) {
+            for (RowChange change : frame.changes()) {
+                if (change.micros() <= untilMicros && loading.contains(change.vshard())) {
+                    counters.addBytes(change.bytes());
+                    loader.add(change);
+                }
+            }
+            frame = in.next();
+        }
+        if (frame == null) {
+            throw new BackupFailed("the archived changes are damaged: choose an earlier moment");
+        }
+        loader.flush();
     }
 
     /// A compact cluster would spread afterwards, and so write most of the data twice (rule G9).

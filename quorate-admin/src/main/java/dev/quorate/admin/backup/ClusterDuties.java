@@ -281,7 +281,7 @@ final class ClusterDuties implements AutoCloseable {
         closing.countDown();
         backups.close();
         RunningArchive own = archive;
-        if (own != null && own.progress().isOn()) {
+        if (own != null && own.progress().isOn() && node.closed() == null) {
             drainBriefly(own);
         }
         synchronized (changing) {

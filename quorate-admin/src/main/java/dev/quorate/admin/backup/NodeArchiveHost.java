@@ -1,31 +1,39 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.metadata.ObserverRights;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.StateRestore;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.WholeState;
-import dev.quorate.node.archive.ArchiveHost;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.BackupDrafts;
+import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.node.backup.ArchiveClient;
+import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.node.objects.TargetAddress;
+import dev.quorate.node.standby.StandbyHost;
+import dev.quorate.types.NodeId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 
-/// A running node, for the drivers of the archive and of scheduled backups.
-final class NodeArchiveHost implements ArchiveHost {
+/// A running node, for the drivers of the archive, of scheduled backups and of a standby.
+final class NodeArchiveHost implements StandbyHost {
     private static final Duration PUBLISH_MAX = Duration.ofSeconds(2);
 
     private final Quorate node;
     private final BackupJobs jobs;
     private final WholeState state;
+    private final ClusterExport export;
 
     NodeArchiveHost(Quorate node, BackupJobs jobs) {
         this.node = node;
         this.jobs = jobs;
         state = WholeState.of(node);
+        export = new ClusterExport(node);
     }
 
     @Override
@@ -80,5 +88,45 @@ final class NodeArchiveHost implements ArchiveHost {
     @Override
     public String explain(Exception failure, TargetAddress target) {
         return jobs.sentence(failure, target.location());
+    }
+
+    @Override
+    public List<String> formats() {
+        return export.formats();
+    }
+
+    @Override
+    public StateRestore restore() {
+        return StateRestore.of(node);
+    }
+
+    @Override
+    public ClusterExport export() {
+        return export;
+    }
+
+    @Override
+    public boolean isLinked(NodeId other) {
+        ClusterView.Node seen = node.view().node(other);
+        return seen != null && seen.linkUp();
+    }
+
+    @Override
+    public boolean mayLoad() {
+        return node.awaitReady(Duration.ZERO) && !ObserverRights.isObserver(state.view(), self());
+    }
+
+    @Override
+    public String restoreUsers(SavedUsers users, long restore) {
+        try {
+            return users.restoreInto(node.settings(), restore);
+        } catch (RejectedException | UnknownException failed) {
+            throw new WholeState.Failed("the users are not restored yet: " + failed.getMessage());
+        }
+    }
+
+    @Override
+    public void endCompactness() {
+        node.vshards().endCompactness("it becomes the standby of a cluster that has spread");
     }
 }

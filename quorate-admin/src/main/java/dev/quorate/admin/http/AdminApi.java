@@ -506,6 +506,37 @@ public final class AdminApi {
                                     + " without keys")
                     .with(Trait.GIVES_ACCESS);
 
+    public static final AdminRoute<NoFields, StandbyService.StandbyDocument> STANDBY =
+            get(
+                    "/v1/standby",
+                    VIEWER,
+                    StandbyService.StandbyDocument.class,
+                    "Role of the cluster, and the progress of a standby or a hand-over");
+    public static final AdminRoute<StandbyService.FollowRequest, Done> STANDBY_FOLLOW =
+            post(
+                            "/v1/standby/follow",
+                            ADMIN,
+                            StandbyService.FollowRequest.class,
+                            Done.class,
+                            "Begins to make an empty cluster the standby of an archive")
+                    .with(Trait.GIVES_ACCESS);
+    public static final AdminRoute<StandbyService.PromoteRequest, Done> STANDBY_PROMOTE =
+            post(
+                            "/v1/standby/promote",
+                            ADMIN,
+                            StandbyService.PromoteRequest.class,
+                            Done.class,
+                            "Begins to open a standby to clients")
+                    .with(Trait.GIVES_ACCESS);
+    public static final AdminRoute<StandbyService.HandOverRequest, Done> STANDBY_HAND_OVER =
+            post(
+                            "/v1/standby/hand-over",
+                            ADMIN,
+                            StandbyService.HandOverRequest.class,
+                            Done.class,
+                            "Begins to close a cluster in favor of its standby, or to reopen it")
+                    .with(Trait.NEEDS_BODY);
+
     public static final AdminRoute<NoFields, UsersService.UsersDocument> USERS =
             get(
                             "/v1/users",

@@ -3,8 +3,10 @@ package dev.quorate.admin.metrics;
 import dev.quorate.admin.metrics.Metric.Kind;
 import dev.quorate.admin.metrics.Metric.Sample;
 import dev.quorate.metadata.BackupVerification;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataQuota;
 import dev.quorate.metadata.RestorableRange;
+import dev.quorate.metadata.StandbyState;
 import dev.quorate.node.health.Problem;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +79,22 @@ final class ProblemMetrics {
                                             .filter(RestorableRange::isOpen)
                                             .map(range -> Sample.of(range.fromMicros() / 1_000_000))
                                             .toList()),
+                    new Metric(
+                            "quorate_standby_lag_seconds",
+                            Kind.GAUGE,
+                            List.of(),
+                            "How long the oldest write that a standby may lack has been waiting; 0"
+                                    + " while its source is idle, and absent in other clusters.",
+                            from ->
+                                    ClosedState.in(from.metadata()) instanceof StandbyState standby
+                                            ? List.of(
+                                                    Sample.of(
+                                                            standby.lagMicros(
+                                                                            System
+                                                                                            .currentTimeMillis()
+                                                                                    * 1_000)
+                                                                    / 1e6))
+                                            : List.of()),
                     new Metric(
                             "quorate_backup_last_success_timestamp_seconds",
                             Kind.GAUGE,

@@ -72,6 +72,7 @@ class OpenApiTest {
         new DoctorService(null, null, null).routing(rules);
         new EventsService(1, null, null).routing(rules);
         new ClusterBackupsService(null, null).routing(rules);
+        new StandbyService(null, null).routing(rules);
         List<String> expected =
                 new ArrayList<>(
                         List.of(

@@ -34,6 +34,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     + " again. Check `quorate user list` and `ACL LIST`.";
 
     @Mixin private AdminOptions options = new AdminOptions();
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Parameters(
             paramLabel = "DIRECTORY",
@@ -53,7 +54,7 @@ public final class RestoreCommand implements Callable<Integer> {
             names = "--cancel",
             description =
                     "Ends an incomplete restore. vShards that were not loaded yet are empty"
-                            + " afterwards.")
+                            + " afterwards. Also ends a standby, and empties it.")
     private boolean cancels;
 
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -90,6 +91,7 @@ public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (cancels) {
+            confirmIfStandby();
             return BackupCommand.cancel(options, AdminApi.RESTORE_CANCEL);
         }
         BackupCommand.requireDirectory(spec);
@@ -112,6 +114,19 @@ public final class RestoreCommand implements Callable<Integer> {
         options.errors().flush();
         reportPause();
         return status;
+    }
+
+    private void confirmIfStandby() {
+        String location;
+        try {
+            location = StandbyCommand.statusOf(options).location();
+        } catch (CommandFailure _) {
+            return; // a node of an earlier release is no standby
+        }
+        if (!location.isEmpty()) {
+            confirmation.require(
+                    "This cluster is the standby of " + location + ". Delete all its data?");
+        }
     }
 
     private void reportPause() {

@@ -174,6 +174,10 @@ public final class MetadataDraft {
     ///
     /// @param depth number of batches around the entry
     MetadataOutcome apply(MetadataEntry entry, int depth) {
+        Rejected closed = ClosedRules.refusal(this, entry, isRestoring);
+        if (closed != null) {
+            return closed;
+        }
         return switch (entry) {
             case MetadataEntry.Batch batch -> batch(batch, depth + 1);
             case MetadataEntry.CatalogDdl _, MetadataEntry.CatalogDdlAudited _ -> {

@@ -22,6 +22,10 @@ public final class RestoreRules {
         if (refusal != null) {
             return new Rejected(MetadataOutcome.Code.CONFLICT, refusal);
         }
+        Rejected ofStandby = ClosedRules.follow(draft, next);
+        if (ofStandby != null) {
+            return ofStandby;
+        }
         boolean begins = next.stage() == RestoreState.Stage.CLOSING;
         MetadataEntry stored =
                 (begins ? new RestoreState(next.name(), draft.index, next.stage()) : next).stored();
@@ -41,12 +45,7 @@ public final class RestoreRules {
             Map<String, String> settings, VShardMoves moves, RestoreState next) {
         RestoreState present = RestoreState.in(settings);
         if (next.stage() == RestoreState.Stage.CLOSING) {
-            if (present != null) {
-                return present.refusal();
-            }
-            return moves.rows().isEmpty() && moves.merges().isEmpty()
-                    ? null
-                    : "vShards are moving between groups; try again when they have arrived";
+            return refusalOfBeginning(settings, moves);
         }
         boolean isAllowed =
                 present == null
@@ -59,6 +58,17 @@ public final class RestoreRules {
                 : "the restore of backup "
                         + next.name()
                         + " was cancelled, or another node has continued it";
+    }
+
+    /// Why the vShards cannot be closed now; null if they can.
+    static @Nullable String refusalOfBeginning(Map<String, String> settings, VShardMoves moves) {
+        RestoreState present = RestoreState.in(settings);
+        if (present != null) {
+            return present.refusal();
+        }
+        return moves.rows().isEmpty() && moves.merges().isEmpty()
+                ? null
+                : "vShards are moving between groups; try again when they have arrived";
     }
 
     /// The refusal of a move or merge; null if no restore prevents it.

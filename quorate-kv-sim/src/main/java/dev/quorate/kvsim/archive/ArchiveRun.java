@@ -21,6 +21,7 @@ import dev.quorate.node.backup.ReplicaFollower;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.node.objects.ObjectStore;
 import dev.quorate.node.objects.TargetAddress;
+import dev.quorate.read.ExportRequest;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.types.Bytes;
@@ -110,7 +111,12 @@ public final class ArchiveRun {
         keep = random.pick(List.of(0, 1, 2));
         moments = new RestorableMoments(bank, bucket.direct(), keys, damaged);
         reader = new SimFeedReader(bank, node -> Objects.requireNonNull(hosts.get(node)).feed);
-        bank.whenStarted = process -> hosts.put(process.id, new SimArchiveHost(this, process));
+        bank.whenStarted =
+                process ->
+                        hosts.put(
+                                process.id,
+                                new SimArchiveHost(
+                                        this, bank, process, () -> List.of(ExportRequest.STORE)));
         faults = new LocationFaults(this);
         bucket.refusesDeletes = keep == 0 && random.chance(0.3);
         bucket.afterDelete =
@@ -142,6 +148,18 @@ public final class ArchiveRun {
     }
 
     public void play() {
+        begin();
+        reader.start();
+        if (hasLocationFaults) {
+            disturbHistory();
+        } else {
+            disturb();
+        }
+        end();
+    }
+
+    /// Starts the nodes, the archive, the clients and the moves.
+    void begin() {
         cluster.simulation().heal();
         new ClusterRest(bank).await();
         if (hasLocationFaults) {
@@ -162,16 +180,9 @@ public final class ArchiveRun {
                 && bounds.recordedBytesMax() == Long.MAX_VALUE) {
             bank.repeat(Duration.ofMillis(100), bank::changeHash);
         }
-        reader.start();
-        if (hasLocationFaults) {
-            disturbHistory();
-        } else {
-            disturb();
-        }
-        end();
     }
 
-    private void start(String id) {
+    void start(String id) {
         try {
             new SegmentFolder(bucket.direct(), keys).offer(id, /* creates= */ true);
         } catch (IOException impossible) {

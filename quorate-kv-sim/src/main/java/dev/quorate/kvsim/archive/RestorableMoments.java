@@ -159,7 +159,22 @@ final class RestorableMoments {
                 .orElse(null);
     }
 
+    /// The state at a moment; null if it cannot be restored.
+    @Nullable FollowedBank at(long micros) {
+        return bases().reversed().stream()
+                .filter(base -> base.stampMicros() <= micros && isConfirmed(base))
+                .map(base -> replay(base, micros))
+                .filter(one -> one.untilMicros() >= micros)
+                .map(Replay::state)
+                .findFirst()
+                .orElse(null);
+    }
+
     private Replay replay(BackupCatalog.Entry base) {
+        return replay(base, Long.MAX_VALUE);
+    }
+
+    private Replay replay(BackupCatalog.Entry base, long lastMicros) {
         return read(catalog -> {
             StoredBackup.Content content = base.backup().listed();
             FollowedBank state = new FollowedBank();
@@ -177,6 +192,7 @@ final class RestorableMoments {
                         changes.addAll(catalog.segments().parts().read(next, part));
                         bank.count("parts");
                     }
+                    changes.removeIf(change -> change.micros() > lastMicros);
                     apply(changes, base.stampMicros(), state);
                     untilMicros = in.micros();
                 }

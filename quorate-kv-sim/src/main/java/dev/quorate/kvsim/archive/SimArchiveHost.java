@@ -7,10 +7,10 @@ import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.StateRestore;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.ArchiveDrain;
 import dev.quorate.node.archive.ArchiveDriver;
-import dev.quorate.node.archive.ArchiveHost;
 import dev.quorate.node.archive.ArchivePlan;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.BackupCompletion;
@@ -19,6 +19,7 @@ import dev.quorate.node.archive.BackupDriver;
 import dev.quorate.node.archive.BackupFiles;
 import dev.quorate.node.archive.LocationClaim;
 import dev.quorate.node.archive.ObjectDrafts;
+import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.ArchiveClient;
 import dev.quorate.node.backup.BackupFailed;
@@ -27,6 +28,8 @@ import dev.quorate.node.backup.ReplicaQueries;
 import dev.quorate.node.changes.ArchiveFeed;
 import dev.quorate.node.objects.RequestRetries;
 import dev.quorate.node.objects.TargetAddress;
+import dev.quorate.node.standby.StandbyHost;
+import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,15 +38,18 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One process in `ArchiveScenario`: it runs the production drivers of the archive and of backups,
 /// and writes backups with the production files and retention.
-final class SimArchiveHost implements ArchiveHost {
+final class SimArchiveHost implements StandbyHost {
     private static final long LOOK_NANOS = 30_000_000;
     private static final int PIECE_BYTES = 1_000;
 
     private final ArchiveRun run;
+    private final SimBank bank;
+    private final Supplier<List<String>> formats;
     private final StoreProcess process;
     private @Nullable ArchiveDriver archive;
     private String archiveId = "";
@@ -52,8 +58,12 @@ final class SimArchiveHost implements ArchiveHost {
     /// The feed of this node.
     final ArchiveFeed feed;
 
-    SimArchiveHost(ArchiveRun run, StoreProcess process) {
+    /// @param bank the program of the process's cluster
+    SimArchiveHost(
+            ArchiveRun run, SimBank bank, StoreProcess process, Supplier<List<String>> formats) {
         this.run = run;
+        this.bank = bank;
+        this.formats = formats;
         this.process = process;
         feed = feedOf(run.bucket);
         process.after(
@@ -93,7 +103,7 @@ final class SimArchiveHost implements ArchiveHost {
     /// Nodes may disagree about it.
     @Override
     public int rank() {
-        return run.hasEqualRanks ? 0 : run.bank.nodes().indexOf(process.id);
+        return run.hasEqualRanks ? 0 : bank.nodes().indexOf(process.id);
     }
 
     @Override
@@ -113,7 +123,7 @@ final class SimArchiveHost implements ArchiveHost {
 
     @Override
     public void publish(String setting, String value) {
-        run.bank.cluster.propose(process.id, new MetadataEntry.SetClusterSetting(setting, value));
+        bank.cluster.propose(process.id, new MetadataEntry.SetClusterSetting(setting, value));
     }
 
     @Override
@@ -147,12 +157,12 @@ final class SimArchiveHost implements ArchiveHost {
         process.spawn(() -> {
             ArchiveDrain.Result result =
                     new ArchiveDrain(this, plan, run.timing).await(ArchiveRun.BOUND);
-            run.bank.cluster.after(0, () -> then.accept(result));
+            bank.cluster.after(0, () -> then.accept(result));
         });
     }
 
     private void start(TargetAddress target, Duration spared, boolean isOfClone) {
-        if (!isIdle || run.isBackupRefused) {
+        if (!isIdle || run.isBackupRefused || process.node.closed() != null) {
             return;
         }
         isIdle = false;
@@ -160,8 +170,7 @@ final class SimArchiveHost implements ArchiveHost {
             try {
                 write(target, spared, isOfClone);
             } catch (IOException | BackupFailed | WholeState.Failed failed) {
-                run.bank.cluster.event(
-                        "a backup on " + process.id + " failed: " + failed.getMessage());
+                bank.cluster.event("a backup on " + process.id + " failed: " + failed.getMessage());
             } finally {
                 isIdle = true;
             }
@@ -173,7 +182,7 @@ final class SimArchiveHost implements ArchiveHost {
         BackupCatalog catalog =
                 open(target).through(new RequestRetries(process, run.timing.retryLimit())::around);
         BackupDrafts drafts = drafts(catalog);
-        new LocationClaim(catalog, run.bank.cluster.id()).take(drafts, process, run.timing);
+        new LocationClaim(catalog, bank.cluster.id()).take(drafts, process, run.timing);
         drafts.deleteAbandoned();
         StoredBackup backup;
         try (BackupDrafts.Draft draft = drafts.begin()) {
@@ -189,18 +198,18 @@ final class SimArchiveHost implements ArchiveHost {
                 for (VShardId vshard : isOfClone ? List.<VShardId>of() : CommandMix.VSHARDS) {
                     files.write(vshard, cut.pieces(vshard, 2_000));
                 }
-                backup = files.publish(cut, run.bank.cluster.id(), position, version);
+                backup = files.publish(cut, bank.cluster.id(), position, version);
             }
         }
         if (isOfClone) {
-            run.bank.count("foreign backups");
+            bank.count("foreign backups");
         } else {
             run.published(backup, target);
             BackupCompletion completion = new BackupCompletion(this, catalog, run.timing);
             if (completion
                     .keepLatest(backup, run.keep, spared, completion.awaitArchive(backup), _ -> {})
                     .contains("deleted: ")) {
-                run.bank.count("deleted backups");
+                bank.count("deleted backups");
             }
         }
         publish(
@@ -217,8 +226,41 @@ final class SimArchiveHost implements ArchiveHost {
     @Override
     public String explain(Exception failure, TargetAddress target) {
         if (!(failure instanceof IOException || failure instanceof BackupFailed)) {
-            throw run.bank.cluster.unsafe("a driver on " + process.id + " failed", failure);
+            throw bank.cluster.unsafe("a driver on " + process.id + " failed", failure);
         }
         return String.valueOf(failure.getMessage());
     }
+
+    @Override
+    public List<String> formats() {
+        return formats.get();
+    }
+
+    @Override
+    public StateRestore restore() {
+        return process.node.restore();
+    }
+
+    @Override
+    public ClusterExport export() {
+        return SimArchive.export(process);
+    }
+
+    @Override
+    public boolean isLinked(NodeId node) {
+        return bank.nodes().contains(node) && bank.cluster.hasLink(process.id, node);
+    }
+
+    @Override
+    public boolean mayLoad() {
+        return true;
+    }
+
+    @Override
+    public String restoreUsers(SavedUsers users, long restore) {
+        return "";
+    }
+
+    @Override
+    public void endCompactness() {}
 }

@@ -1,6 +1,7 @@
 package dev.quorate.kvsim.archive;
 
 import dev.quorate.api.StateMachine;
+import dev.quorate.core.NodeEffect;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.ReplyCodec;
@@ -20,6 +21,7 @@ import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +60,9 @@ public final class SimBank extends SimProgram {
     /// Sets up each process.
     Consumer<StoreProcess> whenStarted = _ -> {};
 
+    /// Sees the effects of all cores.
+    Consumer<NodeEffect> observer = _ -> {};
+
     public SimBank(SimCluster cluster) {
         super(cluster);
     }
@@ -65,6 +70,12 @@ public final class SimBank extends SimProgram {
     @Override
     public void prepare(StoreProcess process) {
         whenStarted.accept(process);
+    }
+
+    @Override
+    public void effect(NodeId node, NodeEffect effect) {
+        observer.accept(effect);
+        super.effect(node, effect);
     }
 
     public void transfer() {

@@ -33,6 +33,8 @@ final class SimBucket {
     private final Prng random;
     private final TreeMap<String, Stored> objects = new TreeMap<>();
 
+    private final TreeMap<String, Stored> written = new TreeMap<>();
+
     /// Of each request.
     double failureChance;
 
@@ -65,6 +67,17 @@ final class SimBucket {
         return new Folder(null, "");
     }
 
+    /// A bucket without faults that has the first content of every name that was ever written,
+    /// except packs.
+    SimBucket history() {
+        SimBucket copy = new SimBucket(cluster);
+        copy.objects.putAll(written);
+        copy.objects
+                .keySet()
+                .removeIf(path -> path.startsWith(SegmentFolder.NAME) && path.contains("_"));
+        return copy;
+    }
+
     /// The paths of all objects that begin with a text.
     List<String> paths(String start) {
         return objects.keySet().stream().filter(path -> path.startsWith(start)).toList();
@@ -81,6 +94,12 @@ final class SimBucket {
         copy.objects.putAll(objects);
         copy.objects.keySet().removeIf(isLost);
         return copy;
+    }
+
+    private Stored store(String path, Bytes content) {
+        Stored stored = new Stored(content, cluster.simulation().trueTimeMicros());
+        written.putIfAbsent(path, stored);
+        return stored;
     }
 
     /// Adds or replaces an object in the same way.
@@ -132,12 +151,7 @@ final class SimBucket {
             return send(
                     /* mayBeLate= */ true,
                     () ->
-                            objects.computeIfAbsent(
-                                            prefix + name,
-                                            _ ->
-                                                    new Stored(
-                                                            content,
-                                                            cluster.simulation().trueTimeMicros()))
+                            objects.computeIfAbsent(prefix + name, path -> store(path, content))
                                     .content()
                                     .equals(content));
         }

@@ -113,6 +113,9 @@ public final class CommandDispatcher extends RequestDispatcher {
     /// How long refused commands are repeated. Longer for clients without cluster support, because
     /// they do not repeat commands themselves.
     public long retryNanos(Reply.Unserved refusal) {
+        if (cluster.closed() != null) {
+            return 0; // the client's own retry learns the role
+        }
         Duration time = options.retryTime();
         if (Reply.Unserved.Cause.BUSY.explains(refusal) && time.isPositive()) {
             return route.busyTime().toNanos();

@@ -20,6 +20,7 @@ import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.topology.HostPort;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.listener.topology.Topology;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Scheduler;
@@ -30,6 +31,7 @@ import dev.quorate.types.KeySlot;
 import dev.quorate.types.NodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,18 @@ import org.slf4j.LoggerFactory;
 /// request, and plans its execution. The store extends it by its commands. Thread-safe.
 public class RequestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RequestDispatcher.class);
+
+    private static final Set<String> NEEDS_DATA =
+            Set.of(
+                    "q.write",
+                    "q.read",
+                    "q.batch",
+                    "q.call",
+                    "q.changes",
+                    "q.try",
+                    "q.hold",
+                    "q.next",
+                    "q.putsetting");
 
     private final Cluster cluster;
     private final ListenerOptions options;
@@ -103,6 +117,7 @@ public class RequestDispatcher {
                 remote.requireVersion();
             }
             clients.users().check(session, spec, request);
+            requireOpenCluster(spec, request);
             if (hasLargeRequests()) {
                 RequestSize.of(request).requireMemory();
             } else {
@@ -112,6 +127,20 @@ public class RequestDispatcher {
         } catch (RefusedException e) {
             session.transaction().refused(request.getFirst());
             return refusal(session, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// A standby or a handed-over cluster refuses all that needs its data. The error's code is the
+    /// role.
+    private void requireOpenCluster(CommandSpec spec, List<Bytes> request) throws RefusedException {
+        ClosedState closed = cluster.closed();
+        if (closed != null
+                && (spec.group() == CommandGroup.QUORATE
+                        ? NEEDS_DATA.contains(spec.name())
+                        : spec.has(CommandFlag.WRITE)
+                                || spec.has(CommandFlag.READONLY)
+                                || !spec.keys(request).isEmpty())) {
+            throw RefusedException.because(closed.role() + " " + closed.refusal());
         }
     }
 

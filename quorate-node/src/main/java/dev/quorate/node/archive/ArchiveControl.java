@@ -1,10 +1,13 @@
 package dev.quorate.node.archive;
 
 import dev.quorate.backup.ArchiveHeartbeat;
+import dev.quorate.backup.BackupManifest;
 import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.HandOverState;
 import dev.quorate.node.backup.ChangeSource;
 import dev.quorate.node.backup.LogAnchor;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
@@ -25,6 +28,13 @@ import org.jspecify.annotations.Nullable;
 /// - **A3** A segment is written only if the archive was still wanted after its changes were read.
 /// - **A4** After lost changes, a gap is written only once no group can write an earlier time.
 /// - **A5** A gap is reported until no backup precedes it, and is followed by a backup.
+///
+/// For a standby, the writer also keeps these rules:
+///
+/// - **S5** A segment has the manifest whenever that has changed.
+/// - **S6** A closed cluster's archive ends with a final segment that has all its writes.
+/// - **S7** A seal is never continued, and closes the cluster. A cancelled hand-over reopens the
+///   cluster only after an ordinary segment has taken the name that a seal would need.
 ///
 /// From cluster version 6 on, the writer stores ever fewer segments while nothing changes, and the
 /// other nodes watch its [ArchiveHeartbeat] instead of the location.
@@ -49,7 +59,8 @@ final class ArchiveControl {
     /// @param isWanted whether the settings still name this archive
     /// @param lineage see `ArchiveSettings.lineage`
     /// @param cluster its id
-    /// @param hasHeartbeats whether the cluster version has them
+    /// @param version of the cluster
+    /// @param handOver as far as this node has seen; null for none
     record Facts(
             long nanos,
             long micros,
@@ -58,7 +69,16 @@ final class ArchiveControl {
             String lineage,
             Map<String, String> settings,
             String cluster,
-            boolean hasHeartbeats) {}
+            int version,
+            @Nullable HandOverState handOver) {
+        boolean hasHeartbeats() {
+            return ClusterFeature.ARCHIVE_HISTORIES.isIn(version);
+        }
+
+        boolean hasStandbys() {
+            return ClusterFeature.STANDBYS.isIn(version);
+        }
+    }
 
     /// The result of an effect.
     sealed interface Input {
@@ -73,7 +93,14 @@ final class ArchiveControl {
         /// A round of changes.
         ///
         /// @param users their changes since the last round
-        record Read(ChangeSource.Round round, List<SavedUsers.Since> users, boolean hasBacklog)
+        /// @param manifest as of the round's end or later; null before cluster version 7
+        /// @param handOver confirmed after the head was known; null for none
+        record Read(
+                ChangeSource.Round round,
+                List<SavedUsers.Since> users,
+                boolean hasBacklog,
+                @Nullable BackupManifest manifest,
+                @Nullable HandOverState handOver)
                 implements Input {}
 
         /// Group 0 or another group does not reply.
@@ -142,6 +169,9 @@ final class ArchiveControl {
         record Maintain() implements Effect {}
 
         record KeepRecording() implements Effect {}
+
+        /// Changes the state of the hand-over, unless it has changed since.
+        record Advance(@Nullable HandOverState before, HandOverState after) implements Effect {}
     }
 
     private final String id;
@@ -169,6 +199,9 @@ final class ArchiveControl {
     /// When a node that does not write makes sure again that it could.
     private long lookAtNanos;
 
+    /// When the head was last seen to be final.
+    private long finalMicros;
+
     /// The state of a node that tries to continue the archive.
     private static final class Writing {
         final String lineage;
@@ -189,6 +222,9 @@ final class ArchiveControl {
 
         boolean hasBacklog;
 
+        /// The last one in a segment of this writer.
+        @Nullable BackupManifest manifest;
+
         Writing(String lineage, @Nullable String gap) {
             this.lineage = lineage;
             this.gap = gap;
@@ -197,7 +233,10 @@ final class ArchiveControl {
 
     /// A segment on its way to the target.
     private record Stored(
-            ArchiveSegment.Header header, List<GroupId> drained, boolean hasChanges) {}
+            ArchiveSegment.Header header,
+            List<GroupId> drained,
+            boolean hasChanges,
+            @Nullable HandOverState handOver) {}
 
     /// @param isStarter whether this node was asked to begin the archive
     ArchiveControl(String id, NodeId self, boolean isStarter, ArchiveTiming timing, long nowNanos) {
@@ -217,12 +256,17 @@ final class ArchiveControl {
         return new ArchiveStatus(
                 isResponsible,
                 untilMicros,
-                Math.max(untilMicros, writing == null ? 0 : writing.completeMicros),
+                Math.max(untilMicros, writing == null ? finalMicros : writing.completeMicros),
                 problem);
     }
 
     List<Effect> step(Input input, Facts facts) {
         if (!facts.isWanted()) {
+            return standBy(timing.round().toNanos());
+        }
+        if (facts.handOver() != null && facts.handOver().isSealed()) {
+            isResponsible = false;
+            problem = "";
             return standBy(timing.round().toNanos());
         }
         return switch (input) {
@@ -253,7 +297,11 @@ final class ArchiveControl {
     private List<Effect> superseded(Facts facts) {
         isResponsible = false;
         progressNanos = facts.nanos();
-        return standBy(patienceNanos(facts) / 2);
+        writing = null;
+        // the other writer may be a standby, whose seal must close the cluster soon
+        return facts.hasStandbys()
+                ? List.of(new Effect.Unfollow(), look())
+                : standBy(patienceNanos(facts) / 2);
     }
 
     private List<Effect> heard(ArchiveHeartbeat heartbeat, Facts facts) {
@@ -298,7 +346,10 @@ final class ArchiveControl {
             return standBy(timing.round().toNanos());
         }
         boolean listens =
-                facts.hasHeartbeats() && !isResponsible && facts.nanos() - lookAtNanos < 0;
+                facts.hasHeartbeats()
+                        && !isResponsible
+                        && facts.nanos() - lookAtNanos < 0
+                        && facts.handOver() == null;
         return List.of(listens ? new Effect.Listen() : look());
     }
 
@@ -313,6 +364,10 @@ final class ArchiveControl {
         isHeadCurrent = true;
         lookAtNanos = facts.nanos() + timing.restNanos(facts.rank());
         head = found;
+        List<Effect> resting = found == null ? List.of() : restAt(found, facts);
+        if (!resting.isEmpty()) {
+            return resting;
+        }
         if (found == null || !found.archive().equals(id)) {
             return isResponsible || facts.nanos() - progressNanos >= patienceNanos(facts)
                     ? write(new Writing(facts.lineage(), ""), facts)
@@ -325,6 +380,42 @@ final class ArchiveControl {
         }
         boolean isSameData = found.lineage().equals(facts.lineage());
         return write(new Writing(facts.lineage(), isSameData ? null : ArchiveHole.REPLACED), facts);
+    }
+
+    /// The effects for a head that must not be continued; none for any other.
+    private List<Effect> restAt(ArchiveSegment.Header last, Facts facts) {
+        HandOverState handOver = facts.handOver();
+        List<Effect> effects = new ArrayList<>();
+        if (last.ending() instanceof ArchiveSegment.Ending.Seal(String standby)) { // S7
+            problem =
+                    last.isOf(facts.cluster())
+                            ? ""
+                            : "a standby has sealed the location: end this archive with --stop"
+                                    + " --force, and name another location";
+            if (last.isOf(facts.cluster())) {
+                effects.add(new Effect.Advance(handOver, HandOverState.fencing(standby)));
+            }
+        } else if (handOver != null && last.isDamaged()) {
+            problem =
+                    "its last segment is damaged, and may be the seal of a standby: see `quorate"
+                            + " standby status` there";
+        } else if (handOver != null
+                && handOver.endsArchive()
+                && last.ending() instanceof ArchiveSegment.Ending.Final
+                && last.untilMicros() >= handOver.closedMicros()) {
+            problem = "";
+            finalMicros = facts.micros();
+            isResponsible = last.writer() == self;
+            if (handOver.stage() == HandOverState.Stage.DRAINING) {
+                effects.add(
+                        new Effect.Advance(handOver, handOver.at(HandOverState.Stage.HANDED_OVER)));
+            }
+            keepRecording(facts, effects);
+        } else {
+            return List.of();
+        }
+        effects.addAll(standBy(isResponsible ? timing.round().toNanos() : patienceNanos(facts)));
+        return effects;
     }
 
     private List<Effect> write(Writing next, Facts facts) {
@@ -367,6 +458,7 @@ final class ArchiveControl {
                         || !round.changes().isEmpty()
                         || !now.users.isEmpty()
                         || now.gap != null
+                        || isDueForStandby(now, read)
                         || !(round.drained().isEmpty()
                                 || ArchiveSettings.read(round.drained())
                                         .equals(facts.settings().get(ArchiveSettings.READ)));
@@ -379,7 +471,7 @@ final class ArchiveControl {
             return List.of(
                     new Effect.SendHeartbeat(Objects.requireNonNull(head)), new Effect.Listen());
         }
-        ArchiveSegment.Header header = header(now, round, facts);
+        ArchiveSegment.Header header = header(now, read, facts);
         ArchiveSegment segment =
                 new ArchiveSegment(
                         header,
@@ -388,10 +480,20 @@ final class ArchiveControl {
                         coverage == null
                                 ? List.of()
                                 : coverage.marks().stream().distinct().toList(),
-                        ArchiveSegment.Overflow.NONE);
+                        ArchiveSegment.Overflow.NONE,
+                        Objects.equals(read.manifest(), now.manifest) ? null : read.manifest());
         now.users.clear();
-        now.stored = new Stored(header, round.drained(), hasChanges);
+        now.manifest = read.manifest();
+        now.stored = new Stored(header, round.drained(), hasChanges, read.handOver());
         return List.of(new Effect.Store(segment, coverage != null && coverage.hasOverflow()));
+    }
+
+    /// Whether a standby or a hand-over waits for a segment, although no row has changed.
+    private static boolean isDueForStandby(Writing now, Input.Read read) {
+        BackupManifest manifest = read.manifest();
+        return read.handOver() != null
+                || (manifest != null
+                        && (now.manifest == null || !manifest.equalsExceptNumbers(now.manifest)));
     }
 
     /// Whether a round without changes needs no segment. The pause between such segments doubles.
@@ -401,7 +503,15 @@ final class ArchiveControl {
                         < Math.min(timing.idle().toNanos(), now.storedNanos - now.changedNanos);
     }
 
-    private ArchiveSegment.Header header(Writing now, ChangeSource.Round round, Facts facts) {
+    private ArchiveSegment.Header header(Writing now, Input.Read read, Facts facts) {
+        ChangeSource.Round round = read.round();
+        HandOverState handOver = read.handOver();
+        boolean isFinal =
+                handOver != null
+                        && handOver.endsArchive()
+                        && now.gap == null
+                        && round.untilMicros() >= handOver.closedMicros(); // S6
+
         long afterMicros = head == null ? 0 : head.untilMicros();
         ChangeSource.Coverage coverage = round.coverage();
         return new ArchiveSegment.Header(
@@ -420,7 +530,9 @@ final class ArchiveControl {
                                 facts.cluster(),
                                 head == null ? 0 : head.id(),
                                 afterMicros,
-                                coverage.anchors()));
+                                coverage.anchors()),
+                coverage == null || read.manifest() == null ? 0 : facts.version(),
+                isFinal ? ArchiveSegment.Ending.FINAL : ArchiveSegment.Ending.NONE);
     }
 
     private List<ArchiveSegment.Gap> gaps(ArchiveSegment.Gap range) {
@@ -463,6 +575,15 @@ final class ArchiveControl {
         if (!stored.drained().isEmpty()) {
             publish(ArchiveSettings.READ, ArchiveSettings.read(stored.drained()), facts, effects);
         }
+        if (stored.header().ending() instanceof ArchiveSegment.Ending.Final) {
+            writing = null;
+            effects.addAll(List.of(new Effect.Unfollow(), look()));
+            return effects;
+        }
+        HandOverState handOver = stored.handOver();
+        if (handOver != null && handOver.stage() == HandOverState.Stage.CANCELLING) { // S7
+            effects.add(new Effect.Advance(handOver, handOver.at(HandOverState.Stage.REOPENING)));
+        }
         return afterRound(now, facts, effects);
     }
 
@@ -493,12 +614,16 @@ final class ArchiveControl {
         problem = cause;
         lookAtNanos = facts.nanos() + timing.retry().toNanos();
         List<Effect> effects = new ArrayList<>();
+        keepRecording(facts, effects);
+        effects.addAll(
+                standBy(isResponsible ? 2 * timing.round().toNanos() : patienceNanos(facts)));
+        return effects;
+    }
+
+    private void keepRecording(Facts facts, List<Effect> effects) {
         if (facts.nanos() - keepAtNanos >= 0) {
             keepAtNanos = facts.nanos() + KEEP_FACTOR * timing.retry().toNanos();
             effects.add(new Effect.KeepRecording());
         }
-        effects.addAll(
-                standBy(isResponsible ? 2 * timing.round().toNanos() : patienceNanos(facts)));
-        return effects;
     }
 }

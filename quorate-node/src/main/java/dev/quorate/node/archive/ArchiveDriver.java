@@ -2,7 +2,10 @@ package dev.quorate.node.archive;
 
 import dev.quorate.backup.RowChange;
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.ClosedStates;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ChangeSource;
@@ -42,6 +45,7 @@ public final class ArchiveDriver implements AutoCloseable {
     private final BlockingDeque<SavedUsers.Since> users =
             new LinkedBlockingDeque<>(USER_CHANGES_MAX);
     private final ArchiveInspector inspector;
+    private final CurrentManifest manifest;
     private final AtomicLong storedBytes = new AtomicLong();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
@@ -67,6 +71,7 @@ public final class ArchiveDriver implements AutoCloseable {
         this.bounds = bounds;
         creates = isStarter;
         inspector = new ArchiveInspector(host, plan, timing);
+        manifest = new CurrentManifest(timing);
         control =
                 new ArchiveControl(
                         plan.id(), host.self(), isStarter, timing, host.scheduler().nanos());
@@ -136,7 +141,8 @@ public final class ArchiveDriver implements AutoCloseable {
                 ArchiveSettings.lineage(view),
                 view.settings(),
                 host.view().cluster().toString(),
-                ClusterFeature.ARCHIVE_HISTORIES.isIn(view.version()));
+                view.version(),
+                ClosedState.in(view) instanceof HandOverState handOver ? handOver : null);
     }
 
     private void report(ArchiveStatus now) {
@@ -192,11 +198,20 @@ public final class ArchiveDriver implements AutoCloseable {
                     host.publish(setting, value);
             case ArchiveControl.Effect.BackUp(boolean followsHole) ->
                     host.backUp(plan.target(), followsHole ? timing.refresh() : Duration.ZERO);
+            case ArchiveControl.Effect.Advance advance -> advance(advance);
             case ArchiveControl.Effect.Maintain _ -> inspector.maintain();
             case ArchiveControl.Effect.KeepRecording _ ->
                     host.groups().keepRecordings(bounds.recordedBytesMax());
         }
         return new ArchiveControl.Input.Woken();
+    }
+
+    private void advance(ArchiveControl.Effect.Advance step) {
+        ClosedStates states = host.state().closedStates();
+        // an operator may have reopened the cluster, and so ended this archive
+        if (ArchiveSettings.isOn(states.confirmedView(), plan.id())) {
+            states.replace(step.before(), step.after());
+        }
     }
 
     /// The location with the present keys, so that a changed key file needs no restart.
@@ -213,6 +228,9 @@ public final class ArchiveDriver implements AutoCloseable {
             return new ArchiveControl.Input.Elsewhere();
         }
         ArchiveSegment.Header head = segments.head(look.knownMicros());
+        if (head != null && head.ending() instanceof ArchiveSegment.Ending.Seal) { // S7
+            head = segments.confirmedHead(look.knownMicros());
+        }
         ClusterId cluster = host.view().cluster();
         if (head != null
                 && !head.isOf(cluster.toString())
@@ -243,10 +261,25 @@ public final class ArchiveDriver implements AutoCloseable {
 
     private ArchiveControl.Input read(long archivedMicros) {
         ReplicaFollower source = Objects.requireNonNull(follower);
+        // before the round, which cannot be repeated
+        ClosedStates states = host.state().closedStates();
+        HandOverState handOver =
+                states.seen() != null && states.confirmed() instanceof HandOverState present
+                        ? present
+                        : null;
+        List<String> formats =
+                ClusterFeature.STANDBYS.isIn(host.state().view().version()) ? host.formats() : null;
         ChangeSource.Round round = source.round(archivedMicros);
         List<SavedUsers.Since> changed = new ArrayList<>();
         users.drainTo(changed);
-        return new ArchiveControl.Input.Read(round, changed, source.hasBacklog());
+        return new ArchiveControl.Input.Read(
+                round,
+                changed,
+                source.hasBacklog(),
+                formats == null
+                        ? null
+                        : manifest.of(host.state().view(), formats, host.scheduler().nanos()),
+                handOver);
     }
 
     private ArchiveControl.Input store(ArchiveControl.Effect.Store store) throws IOException {

@@ -8,6 +8,7 @@ import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 
 /// What the drivers of the archive and of scheduled backups need of their node. Thread-safe.
 public interface ArchiveHost {
@@ -31,6 +32,9 @@ public interface ArchiveHost {
     WholeState state();
 
     ArchiveClient groups();
+
+    /// See [dev.quorate.node.backup.ClusterExport#formats].
+    List<String> formats();
 
     /// Changes a setting of the cluster, if group 0 accepts that soon.
     void publish(String setting, String value);

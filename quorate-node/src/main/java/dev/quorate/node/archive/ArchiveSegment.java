@@ -1,5 +1,6 @@
 package dev.quorate.node.archive;
 
+import dev.quorate.backup.BackupManifest;
 import dev.quorate.backup.RowChange;
 import dev.quorate.node.backup.LogAnchor;
 import dev.quorate.node.objects.Compression;
@@ -13,6 +14,8 @@ import dev.quorate.types.MalformedBytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,19 +24,54 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param changes in the order of log time
 /// @param marks the numbers of the backups that the cluster has begun in that range (rule A9)
+/// @param manifest what a standby needs beside the rows, as of the range's end or later; null if it
+///   is that of the segment before (rule S5)
 public record ArchiveSegment(
         Header header,
         List<SavedUsers.Since> users,
         List<RowChange> changes,
         List<Long> marks,
-        Overflow overflow) {
+        Overflow overflow,
+        @Nullable BackupManifest manifest) {
     private static final int MAGIC = 0x51534547;
     private static final int UNLINKED = 1;
     private static final int LINKED = 2;
+    private static final int VERSIONED = 3;
 
     /// A segment without marks and overflow.
     public ArchiveSegment(Header header, List<SavedUsers.Since> users, List<RowChange> changes) {
         this(header, users, changes, List.of(), Overflow.NONE);
+    }
+
+    /// A segment without a manifest.
+    public ArchiveSegment(
+            Header header,
+            List<SavedUsers.Since> users,
+            List<RowChange> changes,
+            List<Long> marks,
+            Overflow overflow) {
+        this(header, users, changes, marks, overflow, null);
+    }
+
+    /// What a segment says about the end of the archive.
+    public sealed interface Ending {
+        /// That of an ordinary segment.
+        Ending NONE = new None();
+
+        /// That of the last segment of a hand-over.
+        Ending FINAL = new Final();
+
+        /// The cluster goes on writing.
+        record None() implements Ending {}
+
+        /// The cluster is closed, and has no later write (rule S6).
+        record Final() implements Ending {}
+
+        /// A standby takes over (rule S7). A seal covers no time, so its successor would need its
+        /// own name, and readers pass over it.
+        ///
+        /// @param standby names it
+        record Seal(String standby) implements Ending {}
     }
 
     /// A range of log time whose changes are not archived.
@@ -86,6 +124,7 @@ public record ArchiveSegment(
     /// @param sinceMicros no change after this time is missing
     /// @param gaps those that lie within the retention
     /// @param link null before cluster version 6
+    /// @param clusterVersion of the writer; 0 before version 7
     public record Header(
             long afterMicros,
             long untilMicros,
@@ -94,7 +133,32 @@ public record ArchiveSegment(
             long writer,
             long sinceMicros,
             List<Gap> gaps,
-            @Nullable Link link) {
+            @Nullable Link link,
+            int clusterVersion,
+            Ending ending) {
+        /// A header before cluster version 7.
+        public Header(
+                long afterMicros,
+                long untilMicros,
+                String archive,
+                String lineage,
+                long writer,
+                long sinceMicros,
+                List<Gap> gaps,
+                @Nullable Link link) {
+            this(
+                    afterMicros,
+                    untilMicros,
+                    archive,
+                    lineage,
+                    writer,
+                    sinceMicros,
+                    gaps,
+                    link,
+                    0,
+                    Ending.NONE);
+        }
+
         /// A header before cluster version 6.
         public Header(
                 long afterMicros,
@@ -127,8 +191,32 @@ public record ArchiveSegment(
         }
 
         /// Whether it is of this cluster, as far as it says.
-        boolean isOf(String cluster) {
+        public boolean isOf(String cluster) {
             return link == null || link.cluster().equals(cluster);
+        }
+
+        /// Whether it stands for damaged segments at the end of the archive.
+        public boolean isDamaged() {
+            return lineage.equals(SegmentFolder.DAMAGED);
+        }
+
+        /// The seal that follows this segment, which has a link.
+        public ArchiveSegment seal(String standby) {
+            Link own = Objects.requireNonNull(link);
+            return new ArchiveSegment(
+                    new Header(
+                            untilMicros,
+                            untilMicros,
+                            archive,
+                            lineage,
+                            0,
+                            sinceMicros,
+                            gaps,
+                            new Link(own.cluster, id(), untilMicros, own.anchors),
+                            clusterVersion,
+                            new Ending.Seal(standby)),
+                    List.of(),
+                    List.of());
         }
 
         /// Whether it was written directly after another one, as far as it says.
@@ -147,7 +235,9 @@ public record ArchiveSegment(
                     writer,
                     sinceMicros,
                     gaps,
-                    other);
+                    other,
+                    clusterVersion,
+                    ending);
         }
     }
 
@@ -168,7 +258,12 @@ public record ArchiveSegment(
                 parts.stream().flatMap(part -> part.users.stream()).toList(),
                 parts.stream().flatMap(part -> part.changes.stream()).toList(),
                 parts.stream().flatMap(part -> part.marks.stream()).toList(),
-                Overflow.NONE);
+                Overflow.NONE,
+                parts.stream()
+                        .map(part -> Optional.ofNullable(part.manifest))
+                        .flatMap(Optional::stream)
+                        .reduce((_, later) -> later)
+                        .orElse(null));
     }
 
     /// Whether it reaches a time after its start, and shows that nothing has changed then.
@@ -185,7 +280,8 @@ public record ArchiveSegment(
                 users.stream().filter(one -> one.micros() > micros).toList(),
                 changes.stream().filter(one -> one.micros() > micros).toList(),
                 marks,
-                overflow);
+                overflow,
+                manifest);
     }
 
     /// What a [SegmentReader] needs of it, in little memory.
@@ -210,7 +306,9 @@ public record ArchiveSegment(
                         header.writer,
                         header.sinceMicros,
                         cause,
-                        small),
+                        small,
+                        header.clusterVersion,
+                        header.ending),
                 List.of(),
                 List.of(),
                 marks,
@@ -218,13 +316,14 @@ public record ArchiveSegment(
     }
 
     ArchiveSegment with(Overflow other) {
-        return new ArchiveSegment(header, users, changes, marks, other);
+        return new ArchiveSegment(header, users, changes, marks, other, manifest);
     }
 
     /// Encodes the segment.
     public Bytes encode() {
         Link link = header.link;
-        BytesWriter out = new BytesWriter().i32(MAGIC).u8(link == null ? UNLINKED : LINKED);
+        int format = header.clusterVersion > 0 ? VERSIONED : link == null ? UNLINKED : LINKED;
+        BytesWriter out = new BytesWriter().i32(MAGIC).u8(format);
         out.i64(header.afterMicros)
                 .i64(header.untilMicros)
                 .text(header.archive)
@@ -238,10 +337,16 @@ public record ArchiveSegment(
                     .i32(link.anchors.size());
             link.anchors.forEach(
                     one -> out.i64(one.group().value()).i64(one.index()).i64(one.stampMicros()));
+            if (format == VERSIONED) {
+                write(header.ending, out.i32(header.clusterVersion));
+            }
             out.i32(marks.size());
             marks.forEach(out::i64);
             out.i64(overflow.id).i32(overflow.parts());
             overflow.checksums.forEach(out::i32);
+        }
+        if (format == VERSIONED) {
+            out.bytes(manifest == null ? Bytes.EMPTY : manifest.encode());
         }
         out.i32(users.size());
         users.forEach(one -> out.i64(one.micros()).bytes(one.users().encode()));
@@ -254,6 +359,23 @@ public record ArchiveSegment(
                                 .putInt(Checksums.crc32c(content.asBuffer()))
                                 .array());
         return link == null ? whole : Compression.compress(whole);
+    }
+
+    private static void write(Ending ending, BytesWriter out) {
+        var _ =
+                switch (ending) {
+                    case Ending.None _ -> out.u8(0);
+                    case Ending.Final _ -> out.u8(1);
+                    case Ending.Seal(String standby) -> out.u8(2).text(standby);
+                };
+    }
+
+    private static Ending readEnding(BytesReader in) {
+        return switch (in.below(3)) {
+            case 0 -> Ending.NONE;
+            case 1 -> Ending.FINAL;
+            default -> new Ending.Seal(in.text());
+        };
     }
 
     /// Decodes what [#encode] wrote.
@@ -269,10 +391,10 @@ public record ArchiveSegment(
         }
         BytesReader in = new BytesReader(Bytes.read(encoded.asBuffer(), length));
         int version = in.i32() == MAGIC ? in.u8() : 0;
-        if (version != UNLINKED && version != LINKED) {
+        if (version < UNLINKED || version > VERSIONED) {
             throw new MalformedBytes("it has a format that only a newer build reads");
         }
-        boolean isLinked = version == LINKED;
+        boolean isLinked = version >= LINKED;
         Header header =
                 new Header(
                         in.i64(),
@@ -294,12 +416,21 @@ public record ArchiveSegment(
                                                                 new GroupId(in.i64()),
                                                                 in.i64(),
                                                                 in.i64())))
-                                : null);
+                                : null,
+                        version == VERSIONED ? in.i32() : 0,
+                        version == VERSIONED ? readEnding(in) : Ending.NONE);
         List<Long> marks = isLinked ? list(in, in::i64) : List.of();
         Overflow overflow = isLinked ? new Overflow(in.i64(), list(in, in::i32)) : Overflow.NONE;
+        Bytes manifest = version == VERSIONED ? in.bytes() : Bytes.EMPTY;
         List<SavedUsers.Since> users =
                 list(in, () -> new SavedUsers.Since(in.i64(), SavedUsers.decode(in.bytes())));
-        return new ArchiveSegment(header, users, RowChange.list(in.rest()), marks, overflow);
+        return new ArchiveSegment(
+                header,
+                users,
+                RowChange.list(in.rest()),
+                marks,
+                overflow,
+                manifest.isEmpty() ? null : BackupManifest.decode(manifest));
     }
 
     private static <T> List<T> list(BytesReader in, Supplier<T> item) {

@@ -169,11 +169,15 @@ public final class BackupRetention {
         replace(parts);
     }
 
-    /// Null for a gap, and for a segment that has parts, or is gone, damaged, or of other keys.
+    /// Null for a gap or a seal, and for a segment that has parts, or is gone, damaged, or of other
+    /// keys.
     private @Nullable ArchiveSegment packable(SegmentName name) throws IOException {
         try {
             ArchiveSegment found = segments.read(name, /* mayBePlain= */ false);
-            return found == null || found.header().isGap() || found.overflow().parts() > 0
+            return found == null
+                            || found.header().isGap()
+                            || found.overflow().parts() > 0
+                            || found.header().ending() instanceof ArchiveSegment.Ending.Seal
                     ? null
                     : found;
         } catch (BackupFailed _) {

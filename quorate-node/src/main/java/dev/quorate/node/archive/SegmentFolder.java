@@ -31,6 +31,12 @@ public final class SegmentFolder {
 
     static final int PAGE = 10_000;
 
+    /// The lineage of a head that stands for damaged segments.
+    static final String DAMAGED = "damaged";
+
+    /// How often the head may be replaced while it is confirmed.
+    private static final int HEAD_READS_MAX = 8;
+
     /// In times of [ArchiveTiming#takeover]: another node may have to become the writer.
     private static final int GAP_WAIT_FACTOR = 5;
 
@@ -192,6 +198,18 @@ public final class SegmentFolder {
                         damage);
     }
 
+    /// Like [#head], and never an object that a paused writer or a late standby has left under a
+    /// name that a pack had freed (rule S7).
+    public ArchiveSegment.@Nullable Header confirmedHead(long knownMicros) throws IOException {
+        for (int reads = 0; reads < HEAD_READS_MAX; reads++) {
+            ArchiveSegment.Header head = head(knownMicros);
+            if (head == null || list(SegmentName.after(head.afterMicros()), 1).isEmpty()) {
+                return head;
+            }
+        }
+        throw new IOException("the last segment in " + this + " keeps changing");
+    }
+
     /// The position for a backup whose cut is still to come; empty while the archive has no
     /// segment.
     ///
@@ -219,7 +237,7 @@ public final class SegmentFolder {
         List<ArchiveSegment.Gap> gaps = new ArrayList<>(intact.gaps());
         gaps.add(new ArchiveSegment.Gap(intact.untilMicros(), endMicros, cause));
         return new ArchiveSegment.Header(
-                endMicros - 1, endMicros, intact.archive(), "damaged", 0, endMicros, gaps);
+                endMicros - 1, endMicros, intact.archive(), DAMAGED, 0, endMicros, gaps);
     }
 
     /// Adds a segment after the head.

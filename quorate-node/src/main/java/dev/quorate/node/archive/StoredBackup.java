@@ -158,7 +158,7 @@ public record StoredBackup(ObjectStore files, Keyring keys) {
     }
 
     /// Whether all files exist, without reading them.
-    boolean isWhole() throws IOException {
+    public boolean isWhole() throws IOException {
         try {
             Set<String> missing = new TreeSet<>(listed().files().keySet());
             files.list().forEach(file -> missing.remove(file.name()));

@@ -131,8 +131,7 @@ public final class ClusterExport {
         /// Complete once all vShards were read.
         public BackupManifest manifest() {
             return new BackupManifest(
-                    BackupManifest.formatsAt(
-                            metadata.version(), BackupManifest.usedIn(metadata, formats())),
+                    BackupManifest.formatsIn(metadata, formats()),
                     owners,
                     List.copyOf(undivided),
                     SavedMetadata.of(metadata),
@@ -258,6 +257,11 @@ public final class ClusterExport {
             cut.close();
             throw failed;
         }
+    }
+
+    /// Like [#requireEmpty(List)] for the present owners.
+    public void requireEmpty() {
+        requireEmpty(WholeState.owners(state.confirmed()));
     }
 
     /// Checks that the groups have no keys, before a restore.

@@ -4,6 +4,7 @@ import dev.quorate.backup.BackupManifest;
 import dev.quorate.backup.MetadataRestore;
 import dev.quorate.backup.PieceRows;
 import dev.quorate.backup.SavedMetadata;
+import dev.quorate.metadata.StandbyState;
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.WholeState;
 import dev.quorate.read.ExportRequest;
@@ -75,6 +76,18 @@ public final class ClusterImport {
             restore.emptyAll(number);
         }
         return new ClusterImport(restore, name, manifest, number, saved.isUsed() ? remarks : "");
+    }
+
+    /// Checks that the backup fits the cluster, and closes all vShards for a standby.
+    ///
+    /// @return the number of its restore
+    public static long beginStandby(
+            StateRestore restore, ClusterExport target, BackupManifest manifest) {
+        restore.requireReadable(manifest.shapes());
+        return restore.begin(
+                StandbyState.RESTORE,
+                owners ->
+                        check(target, owners, manifest, new MetadataRestore(manifest.metadata())));
     }
 
     private static void check(

@@ -59,6 +59,11 @@ public record ClientNode(
         /// Whether every node has the version.
         boolean isActive(String service, int version, boolean isWrite);
 
+        /// Like [#isActive] for a write, also in a cluster that serves no clients.
+        default boolean activate(String service, int version) {
+            return isActive(service, version, /* isWrite= */ true);
+        }
+
         /// See [ServiceUpgrade#whenActive].
         default <T> CompletableFuture<T> whenActive(
                 ServiceUpgrade.Need need,

@@ -3,6 +3,7 @@ package dev.quorate.node.call;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.entity.Tasks;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.DiskAlerts;
 import dev.quorate.metadata.HostedServices;
 import dev.quorate.metadata.MetadataCodec;
@@ -290,6 +291,9 @@ public final class ServiceUpgrade implements ClientNode.Versions {
             Duration limit,
             Function<Duration, CompletableFuture<T>> send,
             Function<Outcome.Rejected, T> unsent) {
+        if (zero.closed() != null) {
+            return CompletableFuture.completedFuture(unsent.apply(rejection(need)));
+        }
         // the node itself refuses the commands of a service that it lacks
         boolean isForeign = need.version() == 1 && !hosted.containsKey(need.service());
         return isForeign || (!isHolding && admitsCall(need))
@@ -358,7 +362,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     /// The first write of a type also waits a moment for its shape, without which the next program
     /// would not be checked.
     private boolean admitsCall(Need need) {
-        if (!admits(need)) {
+        if (zero.closed() != null || !admits(need)) {
             return false;
         }
         if (shapes == null || !need.isWrite()) {
@@ -430,7 +434,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
             if (request.result().isDone()) {
                 continue;
             }
-            if (closed || !left.isPositive()) {
+            if (closed || zero.closed() != null || !left.isPositive()) {
                 scheduler.after(0, request.reject());
             } else if (isAdmitted) {
                 scheduler.after(0, request.send().apply(left));
@@ -486,11 +490,17 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     }
 
     @Override
+    public boolean activate(String service, int version) {
+        return admits(new Need(service, version, /* isWrite= */ true));
+    }
+
+    @Override
     public void awaitActive(String service, int version, boolean isWrite, Duration limit) {
         Need need = new Need(service, version, isWrite);
         long untilNanos = scheduler.nanos() + limit.toNanos();
         while (!admitsCall(need)) {
             if (closed
+                    || zero.closed() != null
                     || scheduler.nanos() - untilNanos >= 0
                     || Thread.currentThread().isInterrupted()) {
                 throw new RejectedException(rejection(need));
@@ -500,6 +510,10 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     }
 
     private Outcome.Rejected rejection(Need need) {
+        ClosedState role = zero.closed();
+        if (role != null) {
+            return role.rejection();
+        }
         MetadataView view = zero.view();
         List<NodeId> lacking = new ServiceVersions(view).lacking(need.service(), need.version());
         boolean isFirstVersion = need.version() == 1;

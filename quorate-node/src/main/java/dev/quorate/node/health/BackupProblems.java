@@ -4,6 +4,7 @@ import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.BackupPlans;
 import dev.quorate.metadata.BackupVerification;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.node.health.Problem.Kind;
@@ -34,6 +35,10 @@ public final class BackupProblems {
     }
 
     static List<Problem> of(Evidence evidence) {
+        ClosedState closed = ClosedState.in(evidence.metadata());
+        if (closed != null) {
+            return StandbyProblems.of(closed, evidence); // it takes no backups
+        }
         List<Problem> all = new ArrayList<>();
         Map<String, String> settings = evidence.metadata().settings();
         RestoreState restore = RestoreState.in(settings);
@@ -301,7 +306,7 @@ public final class BackupProblems {
                 "Set the schedule again with `quorate backup DIRECTORY --every DURATION`.");
     }
 
-    private static String ended(String sentence) {
+    static String ended(String sentence) {
         return sentence.endsWith(".") ? sentence : sentence + ".";
     }
 }

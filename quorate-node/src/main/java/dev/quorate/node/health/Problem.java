@@ -65,7 +65,10 @@ public record Problem(
         INDEX_BUILDING,
         INDEX_FAILED,
         VALUES_UNFIT,
-        GROUP_SATURATED;
+        GROUP_SATURATED,
+        STANDBY_LAGS,
+        STANDBY_STOPPED,
+        HANDED_OVER;
 
         /// Such as `node-down`.
         public String label() {

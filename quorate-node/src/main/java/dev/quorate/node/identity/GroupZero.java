@@ -1,6 +1,7 @@
 package dev.quorate.node.identity;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
@@ -55,6 +56,11 @@ public interface GroupZero {
     /// See [dev.quorate.node.Cluster#growthRefusal].
     default @Nullable String growthRefusal(VShardId vshard) {
         return null;
+    }
+
+    /// Why the cluster serves no clients, as far as this node has applied group 0; null if it does.
+    default @Nullable ClosedState closed() {
+        return ClosedState.in(view());
     }
 
     /// Proposes an entry and waits for the outcome, for some seconds at most.

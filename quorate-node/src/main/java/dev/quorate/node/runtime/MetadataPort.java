@@ -3,6 +3,7 @@ package dev.quorate.node.runtime;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.DiskAlerts;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
@@ -53,6 +54,8 @@ public final class MetadataPort
     /// Null while no disk is full.
     private volatile @Nullable DiskAlerts full;
 
+    private volatile @Nullable ClosedState closed;
+
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private long changes;
     private volatile boolean isClosed;
@@ -102,6 +105,7 @@ public final class MetadataPort
 
     /// The same for a view in which only locks have changed. It wakes no [Observed].
     public void updateLocks(MetadataView next) {
+        closed = ClosedState.in(next);
         synchronized (advanced) {
             view = next;
             advanced.notifyAll();
@@ -182,6 +186,11 @@ public final class MetadataPort
             lostQuorum = MarkedCause.NO_QUORUM.clauseIn(refused.sentence());
         }
         return outcome instanceof Outcome.Applied applied ? applied.at().index() : -1;
+    }
+
+    @Override
+    public @Nullable ClosedState closed() {
+        return closed;
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.quorate.node.archive.ArchiveControl.Effect;
 import dev.quorate.node.archive.ArchiveControl.Input;
 import dev.quorate.node.backup.ChangeSource;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +30,8 @@ class ArchiveControlTest {
     private List<Effect> step(Input input) {
         return control.step(
                 input,
-                new ArchiveControl.Facts(nanos, 0, 0, isWanted, "", Map.of(), "cluster", false));
+                new ArchiveControl.Facts(
+                        nanos, 0, 0, isWanted, "", Map.of(), "cluster", ClusterVersion.V5, null));
     }
 
     private static Input found(long writer) {
@@ -41,7 +43,9 @@ class ArchiveControlTest {
         return new Input.Read(
                 new ChangeSource.Round(List.of(), untilMicros, false, isClosed, List.of()),
                 List.of(),
-                false);
+                false,
+                null,
+                null);
     }
 
     @Test
@@ -127,7 +131,8 @@ class ArchiveControlTest {
                         false,
                         true,
                         List.of());
-        Effect.Store store = (Effect.Store) step(new Input.Read(next, List.of(), false)).getLast();
+        Effect.Store store =
+                (Effect.Store) step(new Input.Read(next, List.of(), false, null, null)).getLast();
 
         assertThat(store.segment().header().gaps())
                 .containsExactly(new ArchiveSegment.Gap(HEAD_MICROS, 600, "lost"));

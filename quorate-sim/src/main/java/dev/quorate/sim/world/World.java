@@ -103,14 +103,26 @@ public final class World {
             SimConfig config,
             SimTrace trace,
             MachineKind machines) {
+        this(scenario, seed, variant, config, trace, machines, 0);
+    }
+
+    /// @param salt distinguishes the clusters of one run
+    public World(
+            String scenario,
+            long seed,
+            Variant variant,
+            SimConfig config,
+            SimTrace trace,
+            MachineKind machines,
+            long salt) {
         this.machines = machines;
         this.scenario = scenario;
         this.seed = seed;
         this.variant = variant;
         this.config = config;
         this.trace = trace;
-        this.random = new Prng(seed);
-        chances = new Prng(seed ^ 0xC4A2CEL).fork();
+        this.random = new Prng(seed ^ salt);
+        chances = new Prng(seed ^ salt ^ 0xC4A2CEL).fork();
     }
 
     /// See [Variant#isHarsh].

@@ -32,12 +32,27 @@ const jobState = job => (job.state === 'running'
   ? [element('progress', {max: VSHARDS, value: job.vshards}), ' running']
   : tinted(job.state === 'done' ? 'good' : 'bad', job.state));
 
+function standbyFacts(standby) {
+  return [
+    ['Role', `${standby.role}, ${standby.stage}`],
+    ...(standby.location ? [
+      ['Follows', standby.location],
+      ['Has all writes up to', standby.moment ? time(standby.moment)
+        : [element('progress', {max: VSHARDS, value: standby.vshards}), ' loads its first backup']],
+      ['Lag', duration(standby.lag_seconds)],
+      ['Loaded by', nodeLink(standby.loader)],
+    ] : []),
+    ...(standby.problem ? [['Problem', tinted('bad', standby.problem)]] : []),
+  ];
+}
+
 export async function backupsPage(cluster) {
-  const all = await json('v1/backups/cluster');
-  const problems = cluster.problems?.filter(one => /backup|archive|restore/.test(one.kind)) ?? [];
+  const [all, standby] = await Promise.all([json('v1/backups/cluster'), json('v1/standby')]);
+  const problems = cluster.problems?.filter(one => /backup|archive|restore|standby|handed-over/.test(one.kind)) ?? [];
   return [
     heading('Backups'),
     problems.length > 0 && problemList({problems}),
+    standby.role !== 'active' && card('standby', 'Standby', facts(standbyFacts(standby))),
     halfCard('schedule', 'Full backups', facts([
       ['Last complete', all.last_backup ? `${time(all.last_backup)}, ${age(all.last_backup)} ago` : 'none recorded'],
       ['Last verified', all.last_verified ? `${time(all.last_verified)}, ${age(all.last_verified)} ago` : 'none'],

@@ -1,0 +1,223 @@
+package dev.quorate.admin.backup;
+
+import dev.quorate.metadata.HandOverState;
+import dev.quorate.metadata.StandbyState;
+import dev.quorate.node.WholeState;
+import dev.quorate.node.archive.ArchiveSegment;
+import dev.quorate.node.archive.ArchiveTiming;
+import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.objects.TargetAddress;
+import dev.quorate.node.standby.HandOver;
+import dev.quorate.node.standby.StandbyCommands;
+import dev.quorate.node.standby.StandbyDriver;
+import dev.quorate.node.standby.StandbyHost;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Runs a node's [StandbyDriver], and words the commands of `quorate standby`: what each would
+/// lose, and what follows it.
+///
+/// Methods block, and throw an [IllegalArgumentException] with the cause of a refusal. Thread-safe.
+public final class StandbyJobs implements AutoCloseable {
+    /// How long the preview of a promotion without a seal waits for the archive.
+    private static final Duration LOOK_MAX = Duration.ofSeconds(3);
+
+    private final StandbyHost host;
+    private final StandbyDriver driver;
+    private final StandbyCommands commands;
+    private final HandOver handOver;
+
+    private interface Command {
+        String run() throws IOException;
+    }
+
+    StandbyJobs(StandbyHost host) {
+        this.host = host;
+        driver = new StandbyDriver(host, ArchiveTiming.DEFAULT);
+        commands = new StandbyCommands(host);
+        handOver = new HandOver(host, ArchiveTiming.DEFAULT);
+        driver.start();
+    }
+
+    /// A cause as a sentence.
+    static String sentence(String cause) {
+        return (cause.startsWith("s3:")
+                        ? cause
+                        : cause.substring(0, 1).toUpperCase(Locale.ROOT) + cause.substring(1))
+                + (cause.endsWith(".") ? "" : ".");
+    }
+
+    private static String refusing(Command command) throws IOException {
+        try {
+            return command.run();
+        } catch (BackupFailed | WholeState.Failed refused) {
+            throw new IllegalArgumentException(
+                    sentence(String.valueOf(refused.getMessage())), refused);
+        }
+    }
+
+    private static Instant instant(long micros) {
+        return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+    }
+
+    private void requireLoader() {
+        if (!host.mayLoad()) {
+            throw new BackupFailed("this node is an observer, or is not ready: ask another one");
+        }
+    }
+
+    String follow(TargetAddress source) throws IOException {
+        requireLoader();
+        StandbyState state = commands.follow(source);
+        driver.wake();
+        return "This cluster is the standby of cluster %s, and serves no clients. It loads the backup of %s, and then all later changes. `quorate standby status` shows how far it is."
+                .formatted(
+                        state.source().cluster(),
+                        instant(state.base().micros()).truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    /// Says what a promotion would lose, and begins it.
+    ///
+    /// @param mode see [StandbyCommands#check]
+    /// @param acts false to change nothing
+    public String promote(StandbyState.Stage mode, boolean acts) throws IOException {
+        return refusing(() -> {
+            requireLoader();
+            StandbyState state = commands.standby();
+            if (!acts) {
+                return preview(state, mode);
+            }
+            commands.promote(mode);
+            driver.wake();
+            return "The promotion has begun.";
+        });
+    }
+
+    private String preview(StandbyState state, StandbyState.Stage mode) throws IOException {
+        ArchiveSegment.Header head = commands.check(state, mode);
+        if (state.stage() == StandbyState.Stage.OPENING) {
+            return "The promotion is about to end.";
+        }
+        String stop = " Stop the source if it still runs: ";
+        if (head == null) {
+            return lossWithoutSeal(state)
+                    + " The archive is not sealed."
+                    + stop
+                    + "nothing else keeps both clusters from taking writes.";
+        }
+        boolean continues =
+                head.history() == state.source().history() && !state.loader().isStopped();
+        if (continues && head.ending() instanceof ArchiveSegment.Ending.Final) {
+            return "The source is closed, and no write is lost. After this it cannot be reopened.";
+        }
+        if (mode == StandbyState.Stage.PLANNED
+                && head.ending() instanceof ArchiveSegment.Ending.Final
+                && head.history() != state.source().history()) {
+            throw new BackupFailed(
+                    "the standby cannot reach the source's last writes, because the archive has a hole: run `quorate standby hand-over --cancel` on the source. To lose the writes after %s, add --force"
+                            .formatted(instant(state.progress().checkpointMicros())));
+        }
+        if (mode == StandbyState.Stage.PLANNED) {
+            return "The promotion goes on only if no write is lost."
+                    + (state.loader().isStopped()
+                            ? " The standby has stopped: " + state.loader().problem()
+                            : "");
+        }
+        return (continues
+                        ? "Writes of the source after %s are lost."
+                                .formatted(instant(head.untilMicros()))
+                        : "Writes of the source after %s are lost, although the archive reaches %s: %s"
+                                .formatted(
+                                        instant(state.progress().checkpointMicros()),
+                                        instant(head.untilMicros()),
+                                        state.loader().problem().isEmpty()
+                                                ? "it has a hole."
+                                                : sentence(state.loader().problem())))
+                + " The archive is sealed, which closes the source for good."
+                + stop
+                + "it takes writes until it sees the seal.";
+    }
+
+    private String lossWithoutSeal(StandbyState state) {
+        String loss =
+                "Writes of the source after %s are lost."
+                        .formatted(instant(state.progress().targetMicros()));
+        ArchiveSegment.Header head =
+                CompletableFuture.supplyAsync(() -> headOf(state), Thread::startVirtualThread)
+                        .completeOnTimeout(
+                                Optional.empty(), LOOK_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                        .join()
+                        .orElse(null);
+        if (head == null) {
+            return loss
+                    + (state.isWhole()
+                            ? ""
+                            : " The standby is within a batch, so it opens only once it can read"
+                                    + " the archive.");
+        }
+        return loss
+                + (head.ending() instanceof ArchiveSegment.Ending.Seal(String standby)
+                        ? " Warning: the standby %s was promoted before.".formatted(standby)
+                        : " Warning: the archive can be read, and reaches %s. Leave out --no-seal, unless this is a drill."
+                                .formatted(instant(head.untilMicros())));
+    }
+
+    private Optional<ArchiveSegment.Header> headOf(StandbyState state) {
+        try {
+            return Optional.ofNullable(
+                    host.open(TargetAddress.of(state.source().target())).segments().head(0));
+        } catch (IOException | BackupFailed _) {
+            return Optional.empty();
+        }
+    }
+
+    /// Says what a hand-over does, and begins it.
+    ///
+    /// @param acts false to change nothing
+    public String handOver(boolean acts) throws IOException {
+        return refusing(() -> {
+            if (!acts) {
+                var _ = handOver.check();
+                return "This cluster refuses all clients from now on, and no write is lost. It"
+                        + " cannot see its standby: check that `quorate standby status` shows no"
+                        + " problem there.";
+            }
+            handOver.begin();
+            driver.wake();
+            return "The hand-over has begun.";
+        });
+    }
+
+    /// The same for its cancellation.
+    public String cancelHandOver(boolean forces, boolean acts) throws IOException {
+        return refusing(() -> {
+            if (acts) {
+                handOver.cancel(forces);
+                driver.wake();
+                return "The cancellation has begun.";
+            }
+            HandOverState state = handOver.cancellable(forces);
+            if (!forces) {
+                return "This cluster serves again, unless its standby has been promoted. No write"
+                        + " is lost.";
+            }
+            return "This cluster serves again, whatever its standby does. If that takes writes too,"
+                    + " one side's are lost."
+                    + (state.isSealed()
+                            ? " The standby %s was promoted: stop it for good. This cluster's archive ends; begin one in another location."
+                                    .formatted(state.standby())
+                            : "");
+        });
+    }
+
+    @Override
+    public void close() {
+        driver.close();
+    }
+}

@@ -1,0 +1,294 @@
+package dev.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.admin.NodeAdmin;
+import dev.quorate.api.ClusterRole;
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
+import dev.quorate.message.Read;
+import dev.quorate.message.Write;
+import dev.quorate.metadata.IssuedNumbers;
+import dev.quorate.metadata.ServiceVersions;
+import dev.quorate.metadata.StandbyState;
+import dev.quorate.node.Quorate;
+import dev.quorate.node.RejectedException;
+import dev.quorate.node.health.Problem.Kind;
+import dev.quorate.service.Since;
+import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.types.GroupId;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The commands of standbys on embedded nodes, also on false premises, and the remedies of their
+/// problems. The simulator has the crashes and races.
+@Tag("full")
+class StandbyIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    record Add(long amount) implements Write<Long> {}
+
+    record Get() implements Read<Long> {}
+
+    @Since(2)
+    record Clear() implements Write<Long> {}
+
+    private static final Entity<Long> COUNT =
+            Entity.of("count", 0L)
+                    .onWrite(Add.class, (count, add) -> count.set(count.get() + add.amount()))
+                    .onRead(Get.class, (count, _) -> count.get());
+    private static final Entity<Long> LATER_COUNT =
+            COUNT.onWrite(Clear.class, (count, _) -> count.set(0L));
+
+    @TempDir private Path directory;
+    private final List<Site> sites = new ArrayList<>();
+    private String archive;
+    private Site source;
+    private Site standby;
+
+    /// A cluster of one node.
+    private final class Site {
+        final Path home;
+        Quorate node;
+        NodeAdmin admin;
+
+        Site(String name) throws IOException {
+            home = directory.resolve(name);
+            start(COUNT);
+            sites.add(this);
+        }
+
+        void start(Entity<Long> type) throws IOException {
+            node =
+                    Quorate.builder(home)
+                            .setting("journal.segment", "8MiB")
+                            .machines(Entities.of(type))
+                            .start();
+            admin =
+                    NodeAdmin.start(
+                            node, home, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        }
+
+        void stop() {
+            admin.close();
+            node.close();
+        }
+
+        String run(String... words) {
+            return Fleet.run(home, words).expect(0);
+        }
+
+        String refusal(String... words) {
+            Fleet.Ran ran = Fleet.run(home, words);
+            ran.expect(1);
+            return ran.errors();
+        }
+
+        long add(String key, long amount) {
+            return node.entity(COUNT, key).ask(new Add(amount));
+        }
+
+        /// Waits until this standby has all writes that its source has acknowledged.
+        void awaitWrites() {
+            long micros = node.clusterMicros();
+            await().atMost(LIMIT)
+                    .until(() ->
+                            node.closed() instanceof StandbyState state
+                                    && state.isWhole()
+                                    && state.progress().checkpointMicros() > micros);
+        }
+
+        long entries() {
+            return node.status().groups().stream()
+                    .filter(one -> !one.id().equals(GroupId.METADATA))
+                    .mapToLong(one -> one.appliedIndex())
+                    .sum();
+        }
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        archive = directory.resolve("the archive").toString();
+        source = new Site("source");
+        standby = new Site("standby");
+        source.add("a", 1);
+    }
+
+    @AfterEach
+    void stop() {
+        sites.forEach(Site::stop);
+    }
+
+    private void follow() {
+        source.run("backup", archive, "--continuous");
+        assertThat(standby.run("standby", "follow", archive)).contains("serves no clients");
+        standby.awaitWrites();
+    }
+
+    private static void requireClosed(Site site, ClusterRole role) {
+        assertThat(site.node.role()).isEqualTo(role);
+        for (ThrowingCallable call :
+                List.<ThrowingCallable>of(
+                        () -> site.add("a", 1),
+                        () -> site.node.entities(COUNT).askEach(new Get()).toList(),
+                        () -> site.node.sequences().next("invoices"),
+                        () -> site.node.coordination().lock("job"),
+                        () -> site.node.settings().set("color", "red"))) {
+            assertThatThrownBy(call)
+                    .isInstanceOfSatisfying(
+                            RejectedException.class,
+                            refused ->
+                                    assertThat(refused.role())
+                                            .as(refused.getMessage())
+                                            .isEqualTo(role));
+        }
+    }
+
+    @Test
+    void aHandOverLosesNothingAndOnlyOneClusterServes() {
+        follow();
+        source.add("a", 1);
+        source.node.settings().set("color", "green");
+        long number = source.node.sequences().next("orders");
+        requireClosed(standby, ClusterRole.STANDBY);
+        assertThat(standby.refusal("standby", "promote")).contains("has not handed over");
+        assertThat(standby.refusal("standby", "hand-over"))
+                .contains("run this command on its source");
+        assertThat(source.refusal("standby", "promote")).contains("no standby");
+
+        source.run("standby", "hand-over");
+        requireClosed(source, ClusterRole.HANDED_OVER);
+        assertThat(source.refusal("backup", archive, "--stop", "--force")).contains("handed over");
+        assertThat(source.refusal("restore", archive)).contains("handed over");
+        Remedy.of(source.home, Kind.HANDED_OVER, "").run("--cancel");
+        assertThat(source.add("a", 1)).isEqualTo(3);
+        assertThat(standby.refusal("standby", "promote")).contains("has cancelled");
+
+        source.run("standby", "hand-over");
+        assertThat(standby.run("standby", "promote", "--dry-run")).contains("no write is lost");
+        assertThat(standby.run("standby", "promote")).contains("all writes of its source");
+        assertThat(standby.add("a", 1)).isEqualTo(4);
+        assertThat(standby.node.settings().get("color")).isEqualTo("green");
+        assertThat(standby.node.sequences().next("orders"))
+                .isBetween(number + 1, number + 1_000_000);
+        assertThat(source.refusal("standby", "hand-over", "--cancel"))
+                .containsAnyOf("has sealed", "not cancelled");
+        requireClosed(source, ClusterRole.HANDED_OVER);
+        assertThat(standby.refusal("backup", archive, "--continuous")).contains("another cluster");
+    }
+
+    @Test
+    void aForcedPromotionClosesASourceThatStillRuns() {
+        follow();
+        long number = source.node.sequences().next("orders");
+        assertThat(standby.run("standby", "promote", "--force", "--dry-run"))
+                .contains("are lost", "Stop the source");
+        assertThat(standby.run("standby", "promote", "--force")).contains("the writes up to");
+        assertThat(standby.node.sequences().next("orders"))
+                .isGreaterThan(number + IssuedNumbers.GAP / 2);
+        await().atMost(LIMIT)
+                .until(() -> source.run("standby", "status").contains("closed for good"));
+        requireClosed(source, ClusterRole.HANDED_OVER);
+
+        source.run("standby", "hand-over", "--cancel", "--force");
+        assertThat(source.add("a", 1)).isEqualTo(2);
+        assertThat(source.refusal("backup", archive, "--continuous")).contains("has sealed");
+    }
+
+    @Test
+    void onlyAnEmptyClusterFollowsAndOnlyAnArchive() {
+        assertThat(standby.refusal("standby", "follow", archive)).contains("no archive");
+        assertThat(source.refusal("standby", "hand-over")).contains("no archive");
+        source.run("backup", archive, "--continuous");
+        assertThat(source.refusal("standby", "follow", archive)).contains("new cluster");
+        standby.add("own", 7);
+        assertThat(standby.refusal("standby", "follow", archive)).contains("without data");
+        assertThat(standby.add("own", 0)).isEqualTo(7);
+    }
+
+    @Test
+    void aStandbyWaitsForItsUpgradeAndForAKey() throws IOException {
+        Path sourceKeys = Files.writeString(directory.resolve("source.keys"), "1".repeat(64));
+        Path standbyKeys =
+                Files.writeString(
+                        directory.resolve("standby.keys"), "\ufeff" + "1".repeat(64) + "\r\n");
+        source.run("backup", archive, "--continuous", "--key-file", sourceKeys.toString());
+        assertThat(standby.refusal("standby", "follow", archive)).contains("--key-file");
+        standby.run("standby", "follow", archive, "--key-file", standbyKeys.toString());
+        standby.awaitWrites();
+
+        source.stop();
+        source.start(LATER_COUNT);
+        source.node.entity(LATER_COUNT, "a").ask(new Clear());
+        var _ = Remedy.of(standby.home, Kind.STANDBY_STOPPED, "entity count in version 2");
+        standby.stop();
+        standby.start(LATER_COUNT);
+        Remedy.awaitEnd(standby.home, Kind.STANDBY_STOPPED, "");
+
+        String rotated = "2".repeat(64) + "\n" + "1".repeat(64);
+        Files.writeString(sourceKeys, rotated);
+        source.add("a", 5);
+        var _ = Remedy.of(standby.home, Kind.STANDBY_STOPPED, "is encrypted with the key");
+        Files.writeString(standbyKeys, rotated);
+        source.run("standby", "hand-over");
+        standby.run("standby", "promote");
+        assertThat(standby.add("a", 0)).isEqualTo(5);
+        assertThat(new ServiceVersions(standby.node.metadata().view()).active("count"))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void afterAHoleAStandbyKeepsItsDataUntilItIsCancelled() {
+        follow();
+        source.run("backup", archive, "--stop");
+        source.add("a", 1);
+        source.run("backup", archive, "--continuous");
+        Remedy remedy = Remedy.of(standby.home, Kind.STANDBY_STOPPED, "were not archived");
+        assertThat(standby.refusal("restore", archive)).contains("is a standby");
+        assertThat(remedy.run("--cancel")).contains("empty");
+        assertThat(standby.node.entities(COUNT).askEach(new Get())).isEmpty();
+        standby.run("standby", "follow", archive);
+        standby.awaitWrites();
+        assertThat(standby.run("standby", "promote", "--force", "--no-seal", "--dry-run"))
+                .contains("Leave out --no-seal");
+        standby.run("standby", "promote", "--force", "--no-seal");
+        assertThat(standby.add("a", 0)).isEqualTo(2);
+        assertThat(source.add("a", 1)).isEqualTo(3);
+    }
+
+    @Test
+    void aBatchCostsEntriesForItsRowsAndALostArchiveDoesNotPreventAPromotion() throws IOException {
+        follow();
+        source.add("a", 1);
+        standby.awaitWrites();
+        long entries = standby.entries();
+        source.add("b", 2);
+        standby.awaitWrites();
+        assertThat(standby.entries() - entries).isBetween(1L, 16L);
+        await().atMost(LIMIT)
+                .until(() -> standby.run("standby", "status").contains("its lag is 0.0 s"));
+        assertThat(standby.run("health")).doesNotContain("standby-", "restore-");
+
+        source.stop();
+        sites.remove(source);
+        DurableFiles.deleteTree(Path.of(archive));
+        var _ = Remedy.of(standby.home, Kind.STANDBY_STOPPED, "");
+        assertThat(standby.refusal("standby", "promote", "--force")).contains("--no-seal");
+        standby.run("standby", "promote", "--force", "--no-seal");
+        assertThat(standby.add("b", 0)).isEqualTo(2);
+    }
+}

@@ -1,0 +1,62 @@
+package dev.quorate.metadata;
+
+import dev.quorate.api.ClusterRole;
+import dev.quorate.api.Outcome;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.MalformedBytes;
+import org.jspecify.annotations.Nullable;
+
+/// Why a cluster serves no clients: it is a standby, or hands over to one. Group 0 keeps this as
+/// one value of its registry, which nodes change by compare-and-set. `docs/formats/metadata.md` has
+/// the format.
+///
+/// @hidden
+public sealed interface ClosedState permits StandbyState, HandOverState {
+    /// The kind of that value, and of those with a standby's copy of its source's metadata.
+    String KIND = "cluster-role";
+
+    /// The key of that value.
+    RegistryKey KEY = new RegistryKey(KIND, "state", "");
+
+    /// The state of a cluster; null if it serves clients.
+    static @Nullable ClosedState in(MetadataView view) {
+        return of(view.registry().value(KEY));
+    }
+
+    /// Decodes the value; null if there is none, or it is something else.
+    static @Nullable ClosedState of(@Nullable RegistryValue stored) {
+        return stored == null ? null : decode(stored.content(), stored.changedIndex());
+    }
+
+    /// The same for its content.
+    ///
+    /// @param index of the entry that stores it
+    static @Nullable ClosedState decode(Bytes content, long index) {
+        try {
+            BytesReader in = new BytesReader(content);
+            return switch (in.u8()) {
+                case StandbyState.TAG -> StandbyState.read(in);
+                case HandOverState.TAG -> HandOverState.read(in, index);
+                default -> null;
+            };
+        } catch (MalformedBytes _) {
+            return null;
+        }
+    }
+
+    /// The role that clients see.
+    ClusterRole role();
+
+    /// Why clients and other operations are refused, and what to do.
+    String refusal();
+
+    /// The content of the value.
+    Bytes encode();
+
+    /// The reply to a call of a client.
+    default Outcome.Rejected rejection() {
+        return new Outcome.Rejected(
+                Outcome.Code.REFUSED, Outcome.Retry.LATER, /* leader= */ null, refusal());
+    }
+}

@@ -1,0 +1,61 @@
+package dev.quorate.kvsim;
+
+import dev.quorate.kvsim.archive.SimBank;
+import dev.quorate.kvsim.archive.StandbyRun;
+import dev.quorate.raft.RaftConfig;
+import dev.quorate.sim.Faults;
+import dev.quorate.sim.SimCluster;
+import dev.quorate.sim.SimConfig;
+import dev.quorate.types.ClusterVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// The scenarios of standbys. Clients transfer money in a source, and one or two further clusters
+/// follow its archive in an unreliable bucket. Nodes of all clusters crash, pause and lose their
+/// links in every stage.
+///
+/// A promoted standby must have a state that the source has had. Checks rules S1 to S5, S9 and S10.
+public enum StandbyScenario implements CountingScenario {
+    /// Operators hand over, cancel and promote at the same time. No write may be lost, and only one
+    /// cluster may serve.
+    ///
+    /// Checks rules S6, S7 and S8.
+    STANDBY_HAND_OVER,
+
+    /// A standby is promoted by force, with or without a seal, while the source runs or after its
+    /// end.
+    STANDBY_FORCED;
+
+    @Override
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    @Override
+    public Map<String, Integer> playCounting(SimCluster cluster) {
+        SimBank bank = new SimBank(cluster);
+        SimConfig config =
+                StoreScenario.STORE_CALM
+                        .config(bank.random)
+                        .withRaftLimits(RaftConfig.Limits.DEFAULT);
+        cluster.create(bank, config.resized(3, 2), Faults.NONE, 1, ClusterVersion.LATEST);
+        List<SimBank> standbys = new ArrayList<>();
+        for (int left = bank.random.chance(0.4) ? 2 : 1; left > 0; left--) {
+            SimBank standby = new SimBank(cluster.another());
+            standby.cluster.create(
+                    standby,
+                    config.resized(standbys.isEmpty() ? 3 : 1, 1 + bank.random.nextInt(3)),
+                    Faults.NONE,
+                    1,
+                    ClusterVersion.LATEST);
+            standbys.add(standby);
+        }
+        try {
+            return bank.play("the standby", new StandbyRun(bank, standbys, this)::play);
+        } finally {
+            standbys.forEach(SimBank::close);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package dev.quorate.node;
+
+import dev.quorate.backup.PieceLoads;
+import dev.quorate.metadata.RoutingTable;
+import dev.quorate.node.ShardChangeSender.ForGroup;
+import dev.quorate.node.identity.GroupZero;
+import dev.quorate.shard.ShardAnswer;
+import dev.quorate.shard.ShardChange;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.VShardId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/// The vShards while a restore, a standby or a hand-over keeps them closed under one number. Each
+/// operation sends its steps to all groups at once, so that its cost follows the number of steps,
+/// not their round trips.
+///
+/// Methods block, and throw [WholeState.Failed] if a group does not reply. One thread owns it.
+///
+/// @hidden
+public final class ClosedShards {
+    private static final Duration STEP = Duration.ofSeconds(60);
+
+    /// The pieces that are in flight at a time.
+    private static final int WINDOW_BYTES = 4 << 20;
+
+    private static final int WINDOW_STEPS = 512;
+
+    private final ShardChangeSender changes;
+    private final GroupZero zero;
+    private final long number;
+    private final long attempt;
+    private final long[] sentPieces = new long[VShardId.COUNT];
+    private final List<ShardChange> waiting = new ArrayList<>();
+    private long waitingBytes;
+
+    ClosedShards(ShardChangeSender changes, GroupZero zero, long number, long attempt) {
+        this.changes = changes;
+        this.zero = zero;
+        this.number = number;
+        this.attempt = attempt;
+    }
+
+    /// Closes vShards once their transactions have ended. Their rows stay.
+    ///
+    /// @return false if some were opened under this number before, or have moved since
+    public boolean close(List<VShardId> vshards) {
+        return !send(vshards, vshard -> new ShardChange.Restore(vshard, number))
+                .contains(ShardAnswer.REFUSED);
+    }
+
+    /// Begins this attempt in vShards, which removes their rows. A repetition has no effect.
+    ///
+    /// @return those that accept its pieces
+    public List<VShardId> empty(List<VShardId> vshards) {
+        boolean keepsResults = ClusterFeature.RESULTS_ACROSS_RESTORES.isIn(zero.view().version());
+        List<ShardAnswer> answers =
+                send(
+                        vshards,
+                        vshard -> {
+                            ShardChange.Reload reload =
+                                    new ShardChange.Reload(vshard, number, attempt);
+                            return keepsResults ? reload : reload.step();
+                        });
+        return IntStream.range(0, vshards.size())
+                .filter(i -> answers.get(i) == ShardAnswer.DONE)
+                .mapToObj(vshards::get)
+                .toList();
+    }
+
+    /// Begins this attempt in vShards that keep their rows (rule S3).
+    public void resume(List<VShardId> vshards) {
+        require(vshards, vshard -> new ShardChange.Resume(vshard, number, attempt));
+    }
+
+    /// Continues with a vShard that has received pieces in this attempt.
+    void skip(VShardId vshard, long pieces) {
+        sentPieces[vshard.value()] = pieces;
+    }
+
+    /// The number of a vShard's last piece.
+    long pieces(VShardId vshard) {
+        return sentPieces[vshard.value()];
+    }
+
+    /// Loads a piece after the earlier ones of its vShard, at the latest in [#flush].
+    public void load(VShardId vshard, Bytes piece) {
+        List<ShardChange> loads =
+                PieceLoads.of(
+                        new ShardChange.Receive(vshard, number, attempt), pieces(vshard), piece);
+        sentPieces[vshard.value()] += loads.size();
+        waiting.addAll(loads);
+        waitingBytes += piece.length();
+        if (waitingBytes >= WINDOW_BYTES || waiting.size() >= WINDOW_STEPS) {
+            flush();
+        }
+    }
+
+    /// Waits until all pieces are loaded.
+    public void flush() {
+        List<ShardChange> loads = List.copyOf(waiting);
+        waiting.clear();
+        waitingBytes = 0;
+        List<ShardAnswer> answers = send(loads);
+        for (int i = 0; i < loads.size(); i++) {
+            // a piece that has overtaken an earlier one is refused too
+            if (answers.get(i) != ShardAnswer.DONE
+                    && send(List.of(loads.get(i))).getFirst() != ShardAnswer.DONE) {
+                throw takenOver(loads.get(i).vshard());
+            }
+        }
+    }
+
+    /// Opens vShards to clients.
+    ///
+    /// @param afterMicros their groups' log time is later afterwards
+    public void open(List<VShardId> vshards, long afterMicros) {
+        require(vshards, vshard -> new ShardChange.Activate(vshard, number, afterMicros));
+    }
+
+    /// Opens vShards as they are, as far as they are still closed under this number.
+    public void withdraw(List<VShardId> vshards) {
+        var _ = send(vshards, vshard -> new ShardChange.Activate(vshard, number, 0));
+    }
+
+    private void require(List<VShardId> vshards, Function<VShardId, ShardChange> step) {
+        int refused = send(vshards, step).indexOf(ShardAnswer.REFUSED);
+        if (refused >= 0) {
+            throw takenOver(vshards.get(refused));
+        }
+    }
+
+    /// The failure for a vShard that refuses a step of this attempt.
+    public static WholeState.Failed takenOver(VShardId vshard) {
+        return new WholeState.Failed(
+                vshard
+                        + " takes no more data: the restore was cancelled, or another node has"
+                        + " continued it");
+    }
+
+    private List<ShardAnswer> send(List<VShardId> vshards, Function<VShardId, ShardChange> step) {
+        return send(vshards.stream().map(step).toList());
+    }
+
+    /// After a move the owners refuse the steps, since their epoch is higher.
+    private List<ShardAnswer> send(List<ShardChange> steps) {
+        RoutingTable routing = zero.view().routing();
+        return changes.decided(
+                steps.stream()
+                        .map(step ->
+                                new ForGroup(
+                                        Objects.requireNonNull(routing.groupOf(step.vshard())),
+                                        step))
+                        .toList(),
+                STEP,
+                ", so the restore is incomplete: repeat the command");
+    }
+}

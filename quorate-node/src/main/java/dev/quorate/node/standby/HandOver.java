@@ -1,0 +1,133 @@
+package dev.quorate.node.standby;
+
+import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.HandOverState;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.StandbyState;
+import dev.quorate.node.ClosedShards;
+import dev.quorate.node.ClosedStates;
+import dev.quorate.node.archive.ArchiveDrain;
+import dev.quorate.node.archive.ArchivePlan;
+import dev.quorate.node.archive.ArchiveTiming;
+import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.types.VShardId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The source's side of a hand-over (rules S6 and S7). Any node may repeat a stage. The archive's
+/// writer ends the stages that need a segment.
+///
+/// Methods block, and throw [WholeState.Failed] or [BackupFailed] with the cause. Thread-safe.
+public record HandOver(StandbyHost host, ArchiveTiming timing) {
+    /// Checks that a hand-over can begin, or has begun.
+    ///
+    /// @return the state of one that has
+    public @Nullable HandOverState check() {
+        MetadataView view = host.state().closedStates().confirmedView();
+        StandbyCommands.requireVersion(view);
+        ClosedState closed = ClosedState.in(view);
+        if (closed instanceof HandOverState begun
+                && (begun.endsArchive() || begun.stage() == HandOverState.Stage.CLOSING)) {
+            return begun;
+        }
+        if (closed != null) {
+            throw new BackupFailed(
+                    closed instanceof StandbyState
+                            ? "this cluster is a standby: run this command on its source"
+                            : closed.refusal());
+        }
+        ArchivePlan plan = ArchivePlan.in(view.settings());
+        if (plan == null) {
+            throw new BackupFailed(
+                    "this cluster has no archive, so no standby follows it: begin one with `quorate"
+                            + " backup LOCATION --continuous`");
+        }
+        String obstacle =
+                new ArchiveDrain(host, plan, timing)
+                        .await(timing.takeover().multipliedBy(5))
+                        .obstacle();
+        if (!obstacle.isEmpty()) {
+            throw new BackupFailed(
+                    "the cluster stays open, because its last writes would not reach a standby: "
+                            + obstacle);
+        }
+        return null;
+    }
+
+    /// Begins to close the cluster.
+    public void begin() {
+        if (check() == null) {
+            host.state().closedStates().replace(null, HandOverState.BEGUN);
+        }
+    }
+
+    /// The hand-over that can be cancelled.
+    public HandOverState cancellable(boolean forces) {
+        if (!(host.state().closedStates().confirmed() instanceof HandOverState present)) {
+            throw new BackupFailed("this cluster is not handed over");
+        }
+        if (present.isSealed() && !forces) {
+            throw new BackupFailed(
+                    "the standby %s has sealed the archive, and takes the writes now. To return, make a new cluster its standby. Only if it is stopped for good, add --force"
+                            .formatted(present.standby()));
+        }
+        return present;
+    }
+
+    /// Begins to reopen the cluster.
+    ///
+    /// @param forces whether the operator vouches that no standby is writable
+    public void cancel(boolean forces) {
+        HandOverState present = cancellable(forces);
+        ClosedStates states = host.state().closedStates();
+        if (present.isSealed()) {
+            // a sealed location takes no further segment
+            states.replace(
+                    present,
+                    present.at(HandOverState.Stage.REOPENING),
+                    new MetadataEntry.SetClusterSetting(ArchiveSettings.ARCHIVE, ""));
+        } else if (present.stage() != HandOverState.Stage.REOPENING) {
+            boolean mayBeFinal = present.stage() != HandOverState.Stage.CLOSING;
+            states.replace(
+                    present,
+                    present.at(
+                            mayBeFinal && !forces
+                                    ? HandOverState.Stage.CANCELLING
+                                    : HandOverState.Stage.REOPENING));
+        }
+    }
+
+    /// Whether a stage is ended by [#advance].
+    static boolean isDue(HandOverState state) {
+        return switch (state.stage()) {
+            case CLOSING, REOPENING, FENCING -> true;
+            case DRAINING, HANDED_OVER, CANCELLING, SEALED -> false;
+        };
+    }
+
+    /// Ends such a stage.
+    void advance(HandOverState state) {
+        ClosedStates states = host.state().closedStates();
+        MetadataView view = states.confirmedView();
+        // a seal may arrive while vShards move; no further move begins
+        if (!state.equals(ClosedState.in(view)) || !view.vshardMoves().rows().isEmpty()) {
+            return;
+        }
+        List<VShardId> all = host.restore().vshards();
+        ClosedShards shards = host.restore().shards(state.epoch());
+        // also before they are opened, since a late step could still close them
+        boolean isClosed = shards.close(all);
+        if (state.stage() == HandOverState.Stage.REOPENING) {
+            shards.withdraw(all);
+            states.replace(state, null);
+        } else if (isClosed) {
+            states.replace(
+                    state,
+                    state.isSealed()
+                            ? state.at(HandOverState.Stage.SEALED)
+                            : state.draining(host.groups().present()));
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package dev.quorate.node.standby;
+
+import dev.quorate.backup.BackupManifest;
+import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.RegistryChange;
+import dev.quorate.metadata.RegistryKey;
+import dev.quorate.metadata.RegistryValue;
+import dev.quorate.node.archive.ArchiveSegment;
+import dev.quorate.node.archive.SavedUsers;
+import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.objects.Compression;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+
+/// What a standby keeps of its source's group 0 until it is promoted, as of its target (rule S5).
+/// So a promotion needs no archive. It is in values of the registry, compressed.
+record KeptMetadata(BackupManifest manifest, SavedUsers users) {
+    private static final String NAME = "source";
+
+    /// With the state, it must fit one log entry.
+    private static final int BYTES_MAX = 3 << 20;
+
+    /// Reads what the [#entries] have stored.
+    static KeptMetadata in(MetadataView view) {
+        BytesWriter all = new BytesWriter();
+        for (RegistryValue part : view.registry().valuesOf(ClosedState.KIND, NAME)) {
+            all.raw(part.content().toByteArray(), part.content().length());
+        }
+        BytesReader in = new BytesReader(Compression.expand(all.finish()));
+        return new KeptMetadata(BackupManifest.decode(in.bytes()), SavedUsers.decode(in.bytes()));
+    }
+
+    /// The same after a segment.
+    KeptMetadata after(ArchiveSegment segment) {
+        return new KeptMetadata(
+                Objects.requireNonNullElse(segment.manifest(), manifest),
+                segment.users().isEmpty() ? users : segment.users().getLast().users());
+    }
+
+    /// The entries that store it in place of what a view has.
+    ///
+    /// @throws BackupFailed if it is too large
+    MetadataEntry[] entries(MetadataView view) {
+        Bytes all =
+                Compression.compress(
+                        new BytesWriter().bytes(manifest.encode()).bytes(users.encode()).finish());
+        if (all.length() > BYTES_MAX) {
+            throw new BackupFailed(
+                    "the catalog, settings and sequences of the source exceed %d MiB when compressed: write a smaller checkpoint of its catalog, take a backup, and follow again"
+                            .formatted(BYTES_MAX >> 20));
+        }
+        List<MetadataEntry> entries = new ArrayList<>();
+        for (int from = 0; from < all.length(); from += RegistryValue.BYTES_MAX) {
+            entries.add(
+                    new RegistryChange.Put(
+                            keyOf(entries.size()),
+                            all.slice(from, Math.min(all.length(), from + RegistryValue.BYTES_MAX)),
+                            /* owner= */ null,
+                            RegistryChange.ANY));
+        }
+        while (view.registry().value(keyOf(entries.size())) != null) {
+            entries.add(new RegistryChange.Remove(keyOf(entries.size()), RegistryChange.ANY));
+        }
+        return entries.toArray(MetadataEntry[]::new);
+    }
+
+    private static RegistryKey keyOf(int part) {
+        return new RegistryKey(ClosedState.KIND, NAME, String.format(Locale.ROOT, "%03d", part));
+    }
+}

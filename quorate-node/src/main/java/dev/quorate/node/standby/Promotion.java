@@ -1,0 +1,235 @@
+package dev.quorate.node.standby;
+
+import dev.quorate.backup.BackupManifest;
+import dev.quorate.backup.MetadataRestore;
+import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.StandbyState;
+import dev.quorate.node.StateRestore;
+import dev.quorate.node.archive.ArchiveSegment;
+import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.objects.Keyring;
+import dev.quorate.types.PrintableText;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Takes a standby from the request for its promotion to open vShards (rules S7 to S9). Another
+/// loader repeats the present stage. Methods block; one thread owns it.
+final class Promotion {
+    private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);
+
+    private final LoaderClaim claim;
+    private final StandbyHost host;
+    private final SegmentBatches batches;
+
+    Promotion(LoaderClaim claim) {
+        this.claim = claim;
+        host = claim.host;
+        batches = new SegmentBatches(claim);
+    }
+
+    /// How a seal names this standby.
+    static String nameOf(StandbyHost host, StandbyState state) {
+        return host.view().cluster() + "/" + state.number();
+    }
+
+    /// Why a promotion that seals is refused at a head; empty if it is not.
+    static String refusal(
+            ArchiveSegment.@Nullable Header head,
+            StandbyState state,
+            String self,
+            boolean isForced) {
+        String unsealed = ". If the source is stopped for good, add --force --no-seal";
+        if (head == null
+                || head.isDamaged()
+                || head.clusterVersion() == 0
+                || !head.isOf(state.source().cluster())) {
+            return state.source().target().location()
+                    + " does not end with an intact segment of the source, so it cannot be sealed"
+                    + unsealed;
+        }
+        return switch (head.ending()) {
+            case ArchiveSegment.Ending.Seal(String standby) ->
+                    standby.equals(self)
+                            ? ""
+                            : "another standby, "
+                                    + standby
+                                    + ", was promoted: use that one. If it is lost, add --force"
+                                    + " --no-seal";
+            case ArchiveSegment.Ending.Final _ -> "";
+            case ArchiveSegment.Ending.None _ ->
+                    isForced
+                            ? ""
+                            : "the source has not handed over, or has cancelled that: run `quorate"
+                                  + " standby hand-over` there. If the source is lost, add --force";
+        };
+    }
+
+    /// Returns when the vShards are open, or a planned promotion has become impossible.
+    void run() throws IOException {
+        switch (claim.state().stage()) {
+            case PLANNED -> planned();
+            case FORCED -> forced();
+            case UNSEALED -> {
+                while (!claim.state().isWhole() && batches.loadNext()) {
+                    claim.renew();
+                }
+                endLoading(/* isExact= */ false);
+            }
+            case COPYING, FOLLOWING, OPENING -> {}
+        }
+        if (claim.state().stage() == StandbyState.Stage.OPENING) {
+            open();
+        }
+    }
+
+    /// Loads first, so that the source can still cancel if that fails (rule S8).
+    private void planned() throws IOException {
+        while (true) {
+            ArchiveSegment.Header head = claim.catalog().segments().confirmedHead(0);
+            String refusal =
+                    refusal(
+                            head,
+                            claim.state(),
+                            nameOf(host, claim.state()),
+                            /* isForced= */ false);
+            if (refusal.isEmpty() && !hasLoaded(Objects.requireNonNull(head))) {
+                refusal = loadRest();
+                if (refusal.isEmpty() && !hasLoaded(head)) {
+                    continue;
+                }
+            }
+            if (!refusal.isEmpty()) {
+                claim.record(
+                        claim.state()
+                                .at(StandbyState.Stage.FOLLOWING)
+                                .with(
+                                        claim.state()
+                                                .loader()
+                                                .reporting(
+                                                        ArchiveSettings.sentence(refusal),
+                                                        /* stops= */ false)));
+                return;
+            }
+            if (seal(Objects.requireNonNull(head))) {
+                endLoading(/* isExact= */ true);
+                return;
+            }
+        }
+    }
+
+    /// Whether the rows are those of the closed source, whose final segment is the head or precedes
+    /// it.
+    private boolean hasLoaded(ArchiveSegment.Header head) {
+        StandbyState state = claim.state();
+        return state.isWhole()
+                && state.progress().tail() == StandbyState.Tail.FINAL
+                && state.progress().checkpointMicros() == head.untilMicros()
+                && state.source().history() == head.history();
+    }
+
+    /// @return why segments remain; empty if none do
+    private String loadRest() throws IOException {
+        try {
+            boolean hasAdvanced = false;
+            while (batches.loadNext()) {
+                hasAdvanced = true;
+            }
+            return hasAdvanced ? "" : "the final segment does not continue what the standby has";
+        } catch (BackupFailed stopped) {
+            return String.valueOf(stopped.getMessage());
+        }
+    }
+
+    private void forced() throws IOException {
+        ArchiveSegment.Header head;
+        do {
+            claim.renew();
+            head = claim.catalog().segments().confirmedHead(0);
+            String refusal =
+                    refusal(head, claim.state(), nameOf(host, claim.state()), /* isForced= */ true);
+            if (!refusal.isEmpty()) {
+                throw new BackupFailed(refusal);
+            }
+        } while (!seal(Objects.requireNonNull(head)));
+        try {
+            while (batches.loadNext()) {
+                claim.renew();
+            }
+        } catch (NewerSource | Keyring.WrongKey curable) {
+            throw curable;
+        } catch (BackupFailed lost) {
+            if (!claim.state().isWhole()) {
+                throw lost;
+            }
+            LOG.warn(
+                    "The standby opens without the rest of the archive: {}",
+                    PrintableText.line(String.valueOf(lost.getMessage())));
+        }
+        endLoading(hasLoaded(head));
+    }
+
+    /// @return false if the source or another standby has appended a segment first
+    private boolean seal(ArchiveSegment.Header head) throws IOException {
+        return head.ending() instanceof ArchiveSegment.Ending.Seal
+                || claim.catalog().segments().append(head.seal(nameOf(host, claim.state())));
+    }
+
+    /// Rule S9: no loader can record a target afterwards.
+    ///
+    /// @param isExact whether the source has no later write, and has issued no later number
+    private void endLoading(boolean isExact) {
+        StandbyState state = claim.state();
+        if (!state.isWhole()) {
+            throw new BackupFailed(
+                    "the archive ends before a state that the source has had, so the standby cannot"
+                            + " open: restore a backup instead");
+        }
+        claim.requireReadable(claim.kept().manifest());
+        StandbyState.Progress progress = claim.state().progress();
+        claim.record(
+                claim.state()
+                        .working()
+                        .at(StandbyState.Stage.OPENING)
+                        .with(
+                                progress.loaded(
+                                        progress.checkpointMicros(),
+                                        0,
+                                        isExact
+                                                ? StandbyState.Tail.FINAL
+                                                : StandbyState.Tail.CHANGES)));
+    }
+
+    private void open() {
+        StandbyState state = claim.state();
+        boolean isExact = state.progress().tail() == StandbyState.Tail.FINAL;
+        BackupManifest manifest =
+                isExact ? claim.kept().manifest() : claim.kept().manifest().skippingNumbers();
+        StateRestore restore = host.restore();
+        MetadataRestore metadata = new MetadataRestore(manifest.metadata());
+        restore.loadMetadata(StandbyState.RESTORE, state.number(), metadata);
+        String remarks =
+                (metadata.fits(host.state().view())
+                                ? ""
+                                : " Warning: the catalog has changes of this cluster, which are"
+                                        + " kept.")
+                        + host.restoreUsers(claim.kept().users(), state.number());
+        long micros = state.progress().checkpointMicros();
+        restore.shards(state.number()).open(restore.vshards(), micros);
+        String sentence =
+                "%s was promoted with %s.%s"
+                        .formatted(
+                                "The standby of " + state.source().target().location(),
+                                isExact
+                                        ? "all writes of its source"
+                                        : "the writes up to "
+                                                + Instant.EPOCH.plus(micros, ChronoUnit.MICROS),
+                                remarks);
+        restore.endStandby(state, ArchiveSettings.sentence(sentence));
+        LOG.info("{}", PrintableText.line(sentence));
+    }
+}

@@ -1,0 +1,181 @@
+package dev.quorate.node.standby;
+
+import dev.quorate.backup.BackupManifest;
+import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.BackupPlans;
+import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.StandbyState;
+import dev.quorate.node.ClosedStates;
+import dev.quorate.node.WholeState;
+import dev.quorate.node.archive.ArchiveSegment;
+import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.backup.ClusterImport;
+import dev.quorate.node.objects.TargetAddress;
+import dev.quorate.types.ClusterFeature;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What an operator asks of a standby. Each command records a state, on which the [StandbyDriver]s
+/// act.
+///
+/// Methods block, and throw [WholeState.Failed] or [BackupFailed] with the cause. Thread-safe.
+public record StandbyCommands(StandbyHost host) {
+    /// The loader changes the state a few times per second.
+    private static final int ATTEMPTS_MAX = 20;
+
+    static void requireVersion(MetadataView view) {
+        if (!ClusterFeature.STANDBYS.isIn(view.version())) {
+            throw new BackupFailed("standbys need cluster version 7: see `quorate upgrade`");
+        }
+    }
+
+    /// Makes this empty cluster a standby. A repetition has no effect.
+    public StandbyState follow(TargetAddress target) throws IOException {
+        ClosedStates states = host.state().closedStates();
+        MetadataView view = states.confirmedView();
+        requireVersion(view);
+        BackupPlans.Target stored = new BackupPlans.Target(target.location(), target.keyFile());
+        if (ClosedState.in(view) instanceof StandbyState present) {
+            if (present.source().target().equals(stored)) {
+                return present;
+            }
+            throw new BackupFailed(
+                    "this cluster follows %s already. `quorate restore --cancel` ends that, and empties it"
+                            .formatted(present.source().target().arguments()));
+        }
+        if (ArchiveSettings.isOn(view)) {
+            throw new BackupFailed(
+                    "this cluster writes an archive itself: run this command on a new cluster");
+        }
+        BackupCatalog catalog = host.open(target);
+        BaseCopy.Chosen base = BaseCopy.choose(catalog, followable(catalog), /* failed= */ null);
+        if (!catalog.keys().id().isEmpty() && base.description().keyId().isEmpty()) {
+            throw new BackupFailed(
+                    catalog + " is not encrypted: if you expect that, leave out --key-file");
+        }
+        base.backup().requireVersion(view.version());
+        BackupManifest manifest = base.metadata().manifest();
+        var _ = base.metadata().entries(view);
+        if (manifest.owners().stream().distinct().count() > 1
+                && host.restore().incomplete() == null) {
+            host.export().requireEmpty();
+            host.endCompactness();
+        }
+        long number = ClusterImport.beginStandby(host.restore(), host.export(), manifest);
+        StandbyState state =
+                new StandbyState(
+                        number,
+                        StandbyState.Stage.COPYING,
+                        new StandbyState.Source(
+                                stored, base.description().cluster(), base.history()),
+                        base.base(),
+                        base.progress(),
+                        new StandbyState.Loader(
+                                host.self(),
+                                StandbyState.Loader.FIRST_ATTEMPT,
+                                host.state().nowMicros(),
+                                "",
+                                /* isStopped= */ false));
+        states.replace(null, state, base.metadata().entries(view));
+        return state;
+    }
+
+    private ArchiveSegment.Header followable(BackupCatalog catalog) throws IOException {
+        ArchiveSegment.Header head = catalog.segments().confirmedHead(0);
+        if (head == null) {
+            throw new BackupFailed(
+                    catalog
+                            + " has no archive, as this node sees it: name the location of the"
+                            + " source's `quorate backup LOCATION --continuous`");
+        }
+        if (head.isDamaged()) {
+            throw new BackupFailed(
+                    "the archive ends with damage: " + head.gaps().getLast().cause());
+        }
+        if (head.clusterVersion() == 0) {
+            throw new BackupFailed(
+                    "the source needs cluster version 7: see `quorate upgrade` there");
+        }
+        if (head.isOf(host.view().cluster().toString())) {
+            throw new BackupFailed(
+                    catalog + " is the archive of this cluster: run this command on a new cluster");
+        }
+        if (head.ending() instanceof ArchiveSegment.Ending.Seal(String standby)) {
+            throw new BackupFailed(
+                    "this archive has ended, because the standby %s was promoted: follow the archive of that cluster"
+                            .formatted(standby));
+        }
+        return head;
+    }
+
+    /// The state of this standby.
+    public StandbyState standby() {
+        ClosedState closed = host.state().closedStates().confirmed();
+        if (closed instanceof StandbyState state) {
+            return state;
+        }
+        throw new BackupFailed(
+                closed == null
+                        ? "this cluster is no standby, and serves clients already"
+                        : "this cluster is the source: run this command on its standby");
+    }
+
+    /// Checks that a promotion can begin.
+    ///
+    /// @param mode `PLANNED`, `FORCED` or `UNSEALED`
+    /// @return the head of the archive; null for a promotion that needs none
+    public ArchiveSegment.@Nullable Header check(StandbyState state, StandbyState.Stage mode)
+            throws IOException {
+        if (state.stage() == StandbyState.Stage.COPYING) {
+            throw new BackupFailed(
+                    "the standby has loaded only %d of %d vShards of its first backup: wait until `quorate standby status` shows a moment"
+                            .formatted(state.base().vshards(), host.restore().vshards().size()));
+        }
+        if (mode == StandbyState.Stage.UNSEALED || state.stage() == StandbyState.Stage.OPENING) {
+            return null;
+        }
+        ArchiveSegment.Header head =
+                host.open(TargetAddress.of(state.source().target())).segments().confirmedHead(0);
+        String refusal =
+                Promotion.refusal(
+                        head,
+                        state,
+                        Promotion.nameOf(host, state),
+                        mode == StandbyState.Stage.FORCED);
+        if (!refusal.isEmpty()) {
+            throw new BackupFailed(refusal);
+        }
+        return head;
+    }
+
+    /// Begins the promotion on this node, or goes on with a more forceful one.
+    public void promote(StandbyState.Stage mode) throws IOException {
+        StandbyState checked = standby();
+        var _ = check(checked, mode);
+        for (int attempts = 1; ; attempts++) {
+            StandbyState state = standby();
+            if (state.number() != checked.number()) {
+                throw new BackupFailed("the standby was cancelled meanwhile");
+            }
+            StandbyState.Stage next = Collections.max(List.of(state.stage(), mode));
+            try {
+                host.state()
+                        .closedStates()
+                        .replace(
+                                state,
+                                state.working()
+                                        .at(next)
+                                        .claimedBy(host.self(), host.state().nowMicros()));
+                return;
+            } catch (WholeState.Failed overtaken) {
+                if (attempts == ATTEMPTS_MAX) {
+                    throw overtaken;
+                }
+            }
+        }
+    }
+}

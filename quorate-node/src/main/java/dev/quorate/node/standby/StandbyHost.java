@@ -1,0 +1,28 @@
+package dev.quorate.node.standby;
+
+import dev.quorate.node.StateRestore;
+import dev.quorate.node.archive.ArchiveHost;
+import dev.quorate.node.archive.SavedUsers;
+import dev.quorate.node.backup.ClusterExport;
+import dev.quorate.types.NodeId;
+
+/// What a standby and a hand-over need of their node. Thread-safe.
+public interface StandbyHost extends ArchiveHost {
+    /// The steps of a restore.
+    StateRestore restore();
+
+    /// The data of this cluster.
+    ClusterExport export();
+
+    /// Whether this node has a link to another one.
+    boolean isLinked(NodeId node);
+
+    /// Whether this node may load: it has started, and may change users.
+    boolean mayLoad();
+
+    /// See [SavedUsers#restoreInto].
+    String restoreUsers(SavedUsers users, long restore);
+
+    /// Lets this cluster spread its vShards now, because it cannot while it is a standby.
+    void endCompactness();
+}

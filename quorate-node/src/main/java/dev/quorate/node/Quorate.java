@@ -322,15 +322,17 @@ public final class Quorate implements Cluster, AutoCloseable {
         return parts.view().addresses(purpose);
     }
 
+    private Shards shardsCompletingOn(Executor executor) {
+        return new LocalShards(
+                parts.gateway().completingOn(Callbacks.guarded(executor, parts.boundary().code())),
+                parts.view(),
+                parts.loadMeter(),
+                parts.transactions());
+    }
+
     @Override
     public Cluster completingOn(Executor executor) {
-        Shards others =
-                new LocalShards(
-                        parts.gateway()
-                                .completingOn(Callbacks.guarded(executor, parts.boundary().code())),
-                        parts.view(),
-                        parts.loadMeter(),
-                        parts.transactions());
+        Shards others = shardsCompletingOn(executor);
         return new Cluster() {
             @Override
             public ClusterView view() {

@@ -10,6 +10,7 @@ import dev.quorate.api.StateMachineFactory;
 import dev.quorate.client.ConnectionState;
 import dev.quorate.client.QuorateClient;
 import dev.quorate.client.RemoteLock;
+import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.kv.KvServer;
@@ -25,6 +26,8 @@ import dev.quorate.message.Recipient;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.UnknownOutcomeException;
 import dev.quorate.message.Write;
+import dev.quorate.metadata.MetadataCodec;
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.node.Json;
@@ -36,7 +39,9 @@ import dev.quorate.service.Service;
 import dev.quorate.service.ServiceCommand;
 import dev.quorate.service.ServiceState;
 import dev.quorate.service.Services;
+import dev.quorate.types.GroupId;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -523,6 +528,28 @@ class CallContractTest {
             assertThat(client.settings().replace("shop.limit", "0", "2")).isFalse();
             assertThat(client.settings().replace("shop.limit", "1", "2")).isTrue();
             client.settings().set("other", "x");
+            // as a restore writes it
+            entities.node
+                    .group(GroupId.METADATA)
+                    .submit(
+                            MetadataCodec.encode(
+                                    new MetadataEntry.SetClusterSetting("restored", "first")),
+                            Duration.ofSeconds(30),
+                            Reach.FORWARD)
+                    .join();
+            try (Jedis raw =
+                    new Jedis("127.0.0.1", entities.listener.address().getPort(), 60_000)) {
+                assertThat(
+                                raw.sendCommand(
+                                        () -> "Q.PUTSETTING".getBytes(StandardCharsets.UTF_8),
+                                        "restored",
+                                        "other",
+                                        "0",
+                                        "writer"))
+                        .as("it is not absent")
+                        .isEqualTo(0L);
+            }
+            assertThat(client.settings().replace("restored", "first", "second")).isTrue();
 
             assertThat(entities.node.settings().get("shop.limit")).isEqualTo("2");
             assertThatThrownBy(() -> client.settings().get("redis.user.default"))

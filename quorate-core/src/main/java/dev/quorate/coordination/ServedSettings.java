@@ -24,6 +24,10 @@ final class ServedSettings {
     /// The rest of the quota is for users, and for the settings of Quorate.
     private static final int COUNT_MAX = ClusterSettings.COUNT_MAX * 3 / 4;
 
+    /// The version of a setting that has none in the registry, such as a restored one. No entry
+    /// that writes one has this index.
+    private static final long UNVERSIONED = 1;
+
     private final CoordinationContext context;
     private final ViewConfirmation confirmation;
     private final Proposer proposer;
@@ -74,7 +78,10 @@ final class ServedSettings {
 
     private long versionOf(String name) {
         RegistryValue version = context.view.registry().value(keyOf(name));
-        return version == null ? RegistryChange.ABSENT : version.changedIndex();
+        if (version != null) {
+            return version.changedIndex();
+        }
+        return valueOf(name).isEmpty() ? RegistryChange.ABSENT : UNVERSIONED;
     }
 
     void put(ServedCall call, ClaimRequest.PutSetting put) {
@@ -114,7 +121,9 @@ final class ServedSettings {
                                         keyOf(put.name()),
                                         put.writer(),
                                         /* owner= */ null,
-                                        put.version()),
+                                        put.version() == UNVERSIONED
+                                                ? RegistryChange.ABSENT
+                                                : put.version()),
                                 new MetadataEntry.SetClusterSetting(put.name(), put.value())));
         // after a conflict the client retries, and then the view shows which write has won
         proposer.propose(call, entry, _ -> call.finish(new ClaimReply.Done(1, 0)));

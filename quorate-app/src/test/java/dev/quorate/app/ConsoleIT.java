@@ -18,6 +18,7 @@ import dev.quorate.admin.http.LocksService;
 import dev.quorate.admin.http.OutboxService;
 import dev.quorate.admin.http.QueriesService;
 import dev.quorate.admin.http.ReportJson;
+import dev.quorate.admin.http.StandbyService;
 import dev.quorate.admin.http.TransactionsDocument;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
@@ -82,6 +83,7 @@ class ConsoleIT {
                     new BackupTarget(directory.resolve("backups").toString()));
             visit("backups", "#jobs", "n2backupdone");
             verifyLayout("backups");
+            verifyStandby();
             verifyActivity();
             assertThat(browser.log()).isEmpty();
             verifySlowLog(ready);
@@ -241,6 +243,33 @@ class ConsoleIT {
         assertThat(text("#waiters")).contains("write–900 msg117");
         assertThat(text("#commits")).contains("80 msg3g2");
         verifyLayout("activity");
+    }
+
+    /// The page of backups with the document of a standby.
+    private void verifyStandby() throws IOException {
+        browser.run(
+                """
+                const unchanged = window.fetch;
+                window.fetch = async (path, options) =>
+                  path === 'v1/standby' ? Response.json(%s) : unchanged(path, options);
+                dispatchEvent(new Event('hashchange'));
+                """
+                        .formatted(
+                                ReportJson.write(
+                                        new StandbyService.StandbyDocument(
+                                                "standby",
+                                                "following",
+                                                "s3://west/prod",
+                                                Instant.now().toString(),
+                                                2.5,
+                                                1_024,
+                                                2,
+                                                MARKUP,
+                                                true,
+                                                ""))));
+        awaitText("#standby", MARKUP);
+        assertThat(text("#standby")).contains("standby, following", "s3://west/prod", "Lag2", "n2");
+        verifyLayout("standby");
     }
 
     /// The ready node has none, so the page also gets the document of an application.

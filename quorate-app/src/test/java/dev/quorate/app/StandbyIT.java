@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -268,6 +269,41 @@ class StandbyIT {
         standby.run("standby", "promote", "--force", "--no-seal");
         assertThat(standby.add("a", 0)).isEqualTo(2);
         assertThat(source.add("a", 1)).isEqualTo(3);
+    }
+
+    @Test
+    void aForcedPromotionNamesTheDamageThatItPasses() throws IOException {
+        follow();
+        standby.stop();
+        source.add("a", 1);
+        source.run("standby", "hand-over");
+        try (Stream<Path> segments = Files.list(Path.of(archive, "changes"))) {
+            List<Path> all =
+                    segments.filter(one -> one.getFileName().toString().matches("\\d{18}"))
+                            .sorted()
+                            .toList();
+            source.run("standby", "hand-over", "--cancel");
+            source.run("standby", "hand-over");
+            Files.writeString(all.getLast(), "damaged");
+        }
+        standby.start(COUNT);
+        assertThat(standby.refusal("standby", "promote")).contains("is damaged");
+        var _ = Remedy.of(standby.home, Kind.STANDBY_STOPPED, "is damaged");
+        assertThat(standby.run("standby", "promote", "--force", "--dry-run"))
+                .contains("is damaged")
+                .doesNotContain("no write is lost");
+        assertThat(standby.run("standby", "promote", "--force"))
+                .contains("the later writes in the archive are lost", "is damaged");
+    }
+
+    @Test
+    void aRecoveryDoesNotOpenAStandby() throws IOException {
+        follow();
+        standby.stop();
+        assertThat(standby.refusal("recover")).contains("this cluster is a standby");
+        standby.start(COUNT);
+        source.add("a", 1);
+        standby.awaitWrites();
     }
 
     @Test

@@ -117,7 +117,8 @@ public record StandbyState(
     ///
     /// @param attempt rises with each claim, and fences earlier loaders
     /// @param renewedMicros when it last showed that it works
-    /// @param problem why it does not advance; empty if it does
+    /// @param problem why it does not advance; empty if it does. While it opens: why it lacks the
+    ///   end of the archive
     /// @param isStopped whether that needs an operator
     public record Loader(
             NodeId node, long attempt, long renewedMicros, String problem, boolean isStopped) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.raft.Entry;
+import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
@@ -71,5 +72,27 @@ class ResultsInRestoresTest {
         begin(new ShardChange.Reload(VSHARD, RESTORE, 3));
 
         assertThat(new SessionedMachine(state).resultsOf(VSHARD)).hasSize(1).doesNotContain(part);
+    }
+
+    private ShardAnswer answer(ShardChange step) {
+        return ShardAnswer.decode(((EntryResult.Value) apply(step.encode())).result());
+    }
+
+    /// Rule S3.
+    @Test
+    void aResumedVShardRefusesEarlierAttempts() {
+        assertThat(answer(new ShardChange.Resume(VSHARD, RESTORE, 5)))
+                .as("it is open")
+                .isEqualTo(ShardAnswer.REFUSED);
+        apply(new ShardChange.Restore(VSHARD, RESTORE).encode());
+        assertThat(answer(new ShardChange.Resume(VSHARD, RESTORE, 5))).isEqualTo(ShardAnswer.DONE);
+        for (ShardChange late :
+                List.of(
+                        new ShardChange.Resume(VSHARD, RESTORE, 4),
+                        new ShardChange.Reload(VSHARD, RESTORE, 4),
+                        new ShardChange.Load(VSHARD, RESTORE, 4, 1, Bytes.EMPTY, List.of()))) {
+            assertThat(answer(late)).as("%s", late).isEqualTo(ShardAnswer.REFUSED);
+        }
+        assertThat(new ShardChange.Resume(VSHARD, RESTORE, 5).since()).isEqualTo(ClusterVersion.V7);
     }
 }

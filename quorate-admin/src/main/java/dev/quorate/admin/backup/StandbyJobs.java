@@ -111,37 +111,31 @@ public final class StandbyJobs implements AutoCloseable {
                     + stop
                     + "nothing else keeps both clusters from taking writes.";
         }
-        boolean continues =
-                head.history() == state.source().history() && !state.loader().isStopped();
-        if (continues && head.ending() instanceof ArchiveSegment.Ending.Final) {
+        StandbyState.Progress progress = state.progress();
+        boolean isClosed = !(head.ending() instanceof ArchiveSegment.Ending.None);
+        if (isClosed
+                && state.isWhole()
+                && progress.tail() == StandbyState.Tail.FINAL
+                && progress.checkpointMicros() == head.untilMicros()) {
             return "The source is closed, and no write is lost. After this it cannot be reopened.";
         }
-        if (mode == StandbyState.Stage.PLANNED
-                && head.ending() instanceof ArchiveSegment.Ending.Final
-                && head.history() != state.source().history()) {
-            throw new BackupFailed(
-                    "the standby cannot reach the source's last writes, because the archive has a hole: run `quorate standby hand-over --cancel` on the source. To lose the writes after %s, add --force"
-                            .formatted(instant(state.progress().checkpointMicros())));
-        }
+        String obstacle =
+                head.history() != state.source().history()
+                        ? "the archive has a hole"
+                        : state.loader().problem();
+        String known =
+                obstacle.isEmpty() ? "" : " At present it cannot go on: " + sentence(obstacle);
         if (mode == StandbyState.Stage.PLANNED) {
-            return "The promotion goes on only if no write is lost."
-                    + (state.loader().isStopped()
-                            ? " The standby has stopped: " + state.loader().problem()
-                            : "");
+            return "The source is closed. The standby opens only if it can load the rest of the"
+                    + " archive, so that no write is lost."
+                    + known;
         }
-        return (continues
-                        ? "Writes of the source after %s are lost."
-                                .formatted(instant(head.untilMicros()))
-                        : "Writes of the source after %s are lost, although the archive reaches %s: %s"
-                                .formatted(
-                                        instant(state.progress().checkpointMicros()),
-                                        instant(head.untilMicros()),
-                                        state.loader().problem().isEmpty()
-                                                ? "it has a hole."
-                                                : sentence(state.loader().problem())))
-                + " The archive is sealed, which closes the source for good."
-                + stop
-                + "it takes writes until it sees the seal.";
+        return "Writes of the source after %s are lost. The standby has those up to %s, and loses the ones between if it cannot load them.%s The archive is sealed, which closes the source for good.%sit takes writes until it sees the seal."
+                .formatted(
+                        instant(head.untilMicros()),
+                        instant(progress.checkpointMicros()),
+                        known,
+                        stop);
     }
 
     private String lossWithoutSeal(StandbyState state) {

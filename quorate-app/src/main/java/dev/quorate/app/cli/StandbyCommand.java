@@ -156,7 +156,9 @@ public final class StandbyCommand {
                                         + "The cluster keeps trying: see `quorate health` and"
                                         + " `quorate standby status`.");
                     }
-                    if (!now.problem().isEmpty() && !now.problem().equals(shown)) {
+                    if (!now.problem().isEmpty()
+                            && !now.problem().equals(shown)
+                            && !isAt(now, StandbyState.Stage.OPENING)) {
                         shown = now.problem();
                         options.errors().println("Waiting: " + PrintableText.line(shown));
                         options.errors().flush();
@@ -303,7 +305,11 @@ public final class StandbyCommand {
             change.options.print(
                     end,
                     end.promotion()
-                            + "\nNext:\n"
+                            + (skipsSeal
+                                    ? "\n"
+                                            + "After a drill, do none of the following, and delete"
+                                            + " this cluster. Otherwise:\n"
+                                    : "\nNext:\n")
                             + (forces ? "- Make sure that the source is stopped.\n" : "")
                             + "- Send the clients here.\n"
                             + "- If the application has tasks, let them run with `quorate outbox"

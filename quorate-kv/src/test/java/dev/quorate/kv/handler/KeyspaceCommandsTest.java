@@ -11,6 +11,7 @@ import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.RunningServer;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.topology.ListenerRole;
+import dev.quorate.metadata.HandOverState;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.time.Duration;
@@ -71,6 +72,27 @@ class KeyspaceCommandsTest {
 
     private interface Step {
         void after(List<String> keys) throws IOException;
+    }
+
+    @Test
+    void aClosedClusterNamesItsRole() throws IOException {
+        cluster.closedState = HandOverState.BEGUN;
+        for (String command :
+                List.of(
+                        "SET k v",
+                        "GET k",
+                        "SCAN 0",
+                        "DBSIZE",
+                        "FLUSHALL",
+                        "EVAL return 1 k",
+                        "PUBLISH c m",
+                        "SUBSCRIBE c",
+                        "ROLE")) {
+            assertThat(plain.call(command))
+                    .as(command)
+                    .startsWith("-HANDED_OVER this cluster is handed over");
+        }
+        assertThat(plain.call("PING")).isEqualTo("+PONG");
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachine;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.KvStateMachines;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.RejectedException;
@@ -462,5 +463,13 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
     @Override
     public String whyClientsLeave() {
         return leavingCause;
+    }
+
+    /// What [#closed] returns.
+    public volatile @Nullable ClosedState closedState;
+
+    @Override
+    public @Nullable ClosedState closed() {
+        return closedState;
     }
 }

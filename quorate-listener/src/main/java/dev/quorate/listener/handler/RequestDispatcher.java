@@ -51,7 +51,10 @@ public class RequestDispatcher {
                     "q.try",
                     "q.hold",
                     "q.next",
-                    "q.putsetting");
+                    "q.members",
+                    "q.getsetting",
+                    "q.putsetting",
+                    "q.settings");
 
     private final Cluster cluster;
     private final ListenerOptions options;
@@ -130,8 +133,8 @@ public class RequestDispatcher {
         }
     }
 
-    /// A standby or a handed-over cluster refuses all that needs its data. The error's code is the
-    /// role.
+    /// A standby or a handed-over cluster refuses all that needs its data, or would lead clients to
+    /// it. The error's code is the role.
     private void requireOpenCluster(CommandSpec spec, List<Bytes> request) throws RefusedException {
         ClosedState closed = cluster.closed();
         if (closed != null
@@ -139,6 +142,9 @@ public class RequestDispatcher {
                         ? NEEDS_DATA.contains(spec.name())
                         : spec.has(CommandFlag.WRITE)
                                 || spec.has(CommandFlag.READONLY)
+                                || spec.has(CommandFlag.PUBSUB)
+                                || spec.name().equals("role")
+                                || spec.name().startsWith("sentinel")
                                 || !spec.keys(request).isEmpty())) {
             throw RefusedException.because(closed.role() + " " + closed.refusal());
         }
@@ -206,6 +212,11 @@ public class RequestDispatcher {
     /// Applies changes of the cluster that subscribers must learn without a request. To be called
     /// regularly; does not block.
     public void followCluster() {
+        ClosedState closed = cluster.closed();
+        if (closed != null) {
+            clients.evict(
+                    role, new ClientRegistry.Eviction(closed.refusal(), /* isForAll= */ false));
+        }
         String cause = cluster.whyClientsLeave();
         boolean isNew = whyClientsLeave.isEmpty();
         whyClientsLeave = cause;

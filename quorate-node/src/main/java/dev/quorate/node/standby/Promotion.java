@@ -78,7 +78,7 @@ final class Promotion {
                 while (!claim.state().isWhole() && batches.loadNext()) {
                     claim.renew();
                 }
-                endLoading(/* isExact= */ false);
+                endLoading(/* isExact= */ false, "");
             }
             case COPYING, FOLLOWING, OPENING -> {}
         }
@@ -116,7 +116,7 @@ final class Promotion {
                 return;
             }
             if (seal(Objects.requireNonNull(head))) {
-                endLoading(/* isExact= */ true);
+                endLoading(/* isExact= */ true, "");
                 return;
             }
         }
@@ -156,6 +156,7 @@ final class Promotion {
                 throw new BackupFailed(refusal);
             }
         } while (!seal(Objects.requireNonNull(head)));
+        String loss = "";
         try {
             while (batches.loadNext()) {
                 claim.renew();
@@ -166,11 +167,9 @@ final class Promotion {
             if (!claim.state().isWhole()) {
                 throw lost;
             }
-            LOG.warn(
-                    "The standby opens without the rest of the archive: {}",
-                    PrintableText.line(String.valueOf(lost.getMessage())));
+            loss = ArchiveSettings.sentence(String.valueOf(lost.getMessage()));
         }
-        endLoading(hasLoaded(head));
+        endLoading(hasLoaded(head), loss);
     }
 
     /// @return false if the source or another standby has appended a segment first
@@ -182,7 +181,8 @@ final class Promotion {
     /// Rule S9: no loader can record a target afterwards.
     ///
     /// @param isExact whether the source has no later write, and has issued no later number
-    private void endLoading(boolean isExact) {
+    /// @param loss why the rest of the archive is not loaded; empty if it is, or was not read
+    private void endLoading(boolean isExact, String loss) {
         StandbyState state = claim.state();
         if (!state.isWhole()) {
             throw new BackupFailed(
@@ -193,7 +193,7 @@ final class Promotion {
         StandbyState.Progress progress = claim.state().progress();
         claim.record(
                 claim.state()
-                        .working()
+                        .with(claim.state().loader().reporting(loss, /* stops= */ false))
                         .at(StandbyState.Stage.OPENING)
                         .with(
                                 progress.loaded(
@@ -212,8 +212,14 @@ final class Promotion {
         StateRestore restore = host.restore();
         MetadataRestore metadata = new MetadataRestore(manifest.metadata());
         restore.loadMetadata(StandbyState.RESTORE, state.number(), metadata);
+        String loss = state.loader().problem();
         String remarks =
-                (metadata.fits(host.state().view())
+                (loss.isEmpty()
+                                ? ""
+                                : " Warning: the later writes in the archive are lost: "
+                                        + loss
+                                        + ".")
+                        + (metadata.fits(host.state().view())
                                 ? ""
                                 : " Warning: the catalog has changes of this cluster, which are"
                                         + " kept.")

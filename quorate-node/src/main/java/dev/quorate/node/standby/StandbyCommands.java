@@ -167,7 +167,7 @@ public record StandbyCommands(StandbyHost host) {
                         .closedStates()
                         .replace(
                                 state,
-                                state.working()
+                                (next == StandbyState.Stage.OPENING ? state : state.working())
                                         .at(next)
                                         .claimedBy(host.self(), host.state().nowMicros()));
                 return;

@@ -208,9 +208,11 @@ public final class StandbyDriver implements AutoCloseable {
                         : host.explain(failure, TargetAddress.of(state.source().target()));
         String sentence = ArchiveSettings.sentence(cause);
         ClosedStates states = host.state().closedStates();
+        // while it opens, the problem is the cause of its loss
         if (!isClosed
+                && state.stage() != StandbyState.Stage.OPENING
                 && state.loader().node().equals(host.self())
-                && !sentence.equals(state.loader().problem())) {
+                && !state.loader().equals(state.loader().reporting(sentence, stops))) {
             try {
                 states.replace(state, state.with(state.loader().reporting(sentence, stops)));
                 LOG.warn("The standby does not advance: {}", sentence);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.BackupPlans;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataEntry;
@@ -12,8 +14,10 @@ import dev.quorate.metadata.MetadataOutcome;
 import dev.quorate.metadata.MetadataState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
+import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.SequenceEntries;
+import dev.quorate.metadata.StandbyState;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.node.health.Problem.Kind;
@@ -273,6 +277,35 @@ class ProblemRulesTest {
         assertThat(only(Kind.RESTORE_INCOMPLETE).severity()).isEqualTo(Severity.CRITICAL);
         second.jobs = new HostFacts.Jobs("", true, false, 0, "");
         assertThat(only(Kind.RESTORE_INCOMPLETE).severity()).isEqualTo(Severity.WARNING);
+    }
+
+    private void follow(long secondsAgo, StandbyState.Tail tail) {
+        long nowMicros = NOW.toEpochMilli() * 1_000;
+        long micros = nowMicros - secondsAgo * 1_000_000;
+        StandbyState state =
+                new StandbyState(
+                        7,
+                        StandbyState.Stage.FOLLOWING,
+                        new StandbyState.Source(
+                                new BackupPlans.Target("/archive", ""), "source", 1),
+                        new StandbyState.Base("backup", 1, 1_024),
+                        new StandbyState.Progress(micros, micros, 0, tail, nowMicros),
+                        new StandbyState.Loader(
+                                new NodeId(1), 4, nowMicros, "", /* isStopped= */ false));
+        set(RestoreState.INCOMPLETE, state.restore().text());
+        apply(
+                new RegistryChange.Put(
+                        ClosedState.KEY, state.encode(), /* owner= */ null, RegistryChange.ANY));
+    }
+
+    @Test
+    void aStandbyLagsOnlyBehindASourceThatIsNotIdle() {
+        follow(600, StandbyState.Tail.IDLE);
+        assertThat(problems()).isEmpty();
+        follow(61, StandbyState.Tail.CHANGES);
+        assertThat(only(Kind.STANDBY_LAGS).severity()).isEqualTo(Severity.WARNING);
+        follow(901, StandbyState.Tail.IDLE);
+        assertThat(only(Kind.STANDBY_LAGS).severity()).isEqualTo(Severity.CRITICAL);
     }
 
     @Test

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The commands of standbys on embedded nodes, also on false premises, and the remedies of their
 /// problems. The simulator has the crashes and races.
 @Tag("full")
+@Tag("needs:QUORATE_TEST_WEED")
 class StandbyIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -294,6 +295,20 @@ class StandbyIT {
                 .doesNotContain("no write is lost");
         assertThat(standby.run("standby", "promote", "--force"))
                 .contains("the later writes in the archive are lost", "is damaged");
+    }
+
+    @Test
+    void aBucketTakesTheSeal() throws Exception {
+        try (LocalS3 _ = new LocalS3(directory.resolve("s3"))) {
+            archive = "s3://" + LocalS3.BUCKET + "/prod";
+            follow();
+            source.add("a", 1);
+            source.run("standby", "hand-over");
+            assertThat(standby.run("standby", "promote")).contains("all writes of its source");
+            assertThat(standby.add("a", 0)).isEqualTo(2);
+            assertThat(source.refusal("standby", "hand-over", "--cancel"))
+                    .containsAnyOf("has sealed", "not cancelled");
+        }
     }
 
     @Test

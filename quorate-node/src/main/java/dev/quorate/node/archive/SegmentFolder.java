@@ -9,9 +9,11 @@ import dev.quorate.types.Hash64;
 import dev.quorate.types.MalformedBytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
@@ -203,7 +205,14 @@ public final class SegmentFolder {
     public ArchiveSegment.@Nullable Header confirmedHead(long knownMicros) throws IOException {
         for (int reads = 0; reads < HEAD_READS_MAX; reads++) {
             ArchiveSegment.Header head = head(knownMicros);
-            if (head == null || list(SegmentName.after(head.afterMicros()), 1).isEmpty()) {
+            if (head == null) {
+                return null;
+            }
+            // a pack is the head only after its successors were lost
+            Set<SegmentName> later =
+                    new HashSet<>(list(SegmentName.after(head.afterMicros()), 2).keySet());
+            later.remove(new SegmentName(head.afterMicros(), head.untilMicros()));
+            if (later.isEmpty()) {
                 return head;
             }
         }

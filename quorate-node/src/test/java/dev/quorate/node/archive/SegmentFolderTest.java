@@ -10,6 +10,7 @@ import dev.quorate.node.objects.Compression;
 import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -235,5 +236,48 @@ class SegmentFolderTest {
                                 .base()
                                 .end())
                 .isEqualTo(BackupSurvey.End.DAMAGE);
+    }
+
+    private static ArchiveSegment sealAt(long micros) {
+        return new ArchiveSegment.Header(
+                        micros - 10,
+                        micros,
+                        "id",
+                        "",
+                        1,
+                        1,
+                        List.of(),
+                        new ArchiveSegment.Link("cluster", 0, micros - 10, List.of()),
+                        ClusterVersion.V7,
+                        ArchiveSegment.Ending.FINAL)
+                .seal("standby");
+    }
+
+    private void pack(long afterMicros) throws IOException {
+        segments.create(
+                new SegmentName(afterMicros, afterMicros + 20),
+                ArchiveSegment.join(
+                        List.of(segment(afterMicros, 1), segment(afterMicros + 10, 1))));
+        segments.delete(SegmentName.after(afterMicros));
+        segments.delete(SegmentName.after(afterMicros + 10));
+    }
+
+    /// Rule S7.
+    @Test
+    void aSealCountsOnlyAsTheHeadAndHidesNoChange() throws IOException {
+        pack(20);
+        assertThat(segments.append(sealAt(30))).as("under a freed name").isFalse();
+        assertThat(segments.confirmedHead(0).ending()).isEqualTo(ArchiveSegment.Ending.NONE);
+        assertThat(segments.append(sealAt(60))).isTrue();
+        assertThat(segments.append(segment(60, 1))).isFalse();
+        assertThat(segments.confirmedHead(0).ending())
+                .isEqualTo(new ArchiveSegment.Ending.Seal("standby"));
+        assertThat(timesAfter(10)).containsExactly(15L, 25L, 35L, 45L, 55L);
+    }
+
+    @Test
+    void aPackIsTheHeadOnceItsSuccessorsAreLost() throws IOException {
+        pack(40);
+        assertThat(segments.confirmedHead(0).untilMicros()).isEqualTo(60);
     }
 }

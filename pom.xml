@@ -473,6 +473,7 @@
                 <include>dev/quorate/metadata/CacheApplier.java</include>
                 <include>dev/quorate/metadata/CatalogChange.java</include>
                 <include>dev/quorate/metadata/CatalogHistory.java</include>
+                <include>dev/quorate/metadata/ClosedState.java</include>
                 <include>dev/quorate/metadata/CommittedEntry.java</include>
                 <include>dev/quorate/metadata/DecisionLog.java</include>
                 <include>dev/quorate/metadata/DescriptorId.java</include>
@@ -487,6 +488,7 @@
                 <include>dev/quorate/metadata/NodeBoot.java</include>
                 <include>dev/quorate/metadata/RestoreState.java</include>
                 <include>dev/quorate/metadata/RoutingChange.java</include>
+                <include>dev/quorate/metadata/StandbyState.java</include>
                 <include>dev/quorate/metadata/TopologyChange.java</include>
                 <include>dev/quorate/node/*.java</include>
                 <include>dev/quorate/node/config/*.java</include>

@@ -13,8 +13,10 @@ import dev.quorate.message.Write;
 import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.ServiceVersions;
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.node.ClosedStates;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.WholeState;
 import dev.quorate.node.health.Problem.Kind;
 import dev.quorate.service.Since;
 import dev.quorate.storage.files.DurableFiles;
@@ -309,6 +311,54 @@ class StandbyIT {
             assertThat(source.refusal("standby", "hand-over", "--cancel"))
                     .containsAnyOf("has sealed", "not cancelled");
         }
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Path target = to.resolve(from.relativize(file).toString());
+                if (!Files.exists(target) && !file.getFileName().toString().startsWith(".")) {
+                    Files.copy(file, target);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aSealInACopyOfTheArchiveOpensNothing() throws IOException {
+        source.run("backup", archive, "--continuous");
+        source.run("standby", "hand-over");
+        Path copied = directory.resolve("copy");
+        copy(Path.of(archive), copied);
+        source.run("standby", "hand-over", "--cancel");
+        standby.run("standby", "follow", copied.toString());
+        await().atMost(LIMIT)
+                .until(() ->
+                        standby.node.closed() instanceof StandbyState state && state.isWhole());
+        assertThat(standby.refusal("standby", "promote")).contains("only a copy");
+        requireClosed(standby, ClusterRole.STANDBY);
+        assertThat(source.add("a", 1)).isEqualTo(2);
+    }
+
+    @Test
+    void aStandbyWithinABatchNoticesThatTheArchiveLacksItsRows() {
+        follow();
+        ClosedStates states = WholeState.of(standby.node).closedStates();
+        // as if it had crashed while it loaded a change that a rollback has undone
+        await().atMost(LIMIT)
+                .ignoreExceptions()
+                .until(() -> {
+                    StandbyState state = (StandbyState) states.confirmed();
+                    long micros = standby.node.clusterMicros() + 1_000_000;
+                    states.replace(state, state.with(state.progress().loading(micros, micros)));
+                    return true;
+                });
+        await().atMost(LIMIT)
+                .until(() -> {
+                    source.add("a", 1);
+                    return standby.run("standby", "status")
+                            .contains("returned to an earlier state");
+                });
     }
 
     @Test

@@ -74,7 +74,7 @@ public record StandbyState(
     ///
     /// @param checkpointMicros all changes up to this log time are loaded
     /// @param targetMicros no later change is loaded
-    /// @param changeMicros log time of the last change up to the checkpoint; 0 for none
+    /// @param changeMicros log time of the last change up to the target; 0 for none
     /// @param caughtUpMicros when the archive last had no further segment, by this cluster's time
     public record Progress(
             long checkpointMicros,
@@ -88,11 +88,11 @@ public record StandbyState(
         }
 
         /// Before rows up to a log time are loaded.
-        public Progress loading(long micros) {
+        public Progress loading(long micros, long lastChangeMicros) {
             return new Progress(
                     checkpointMicros,
                     Math.max(targetMicros, micros),
-                    changeMicros,
+                    Math.max(changeMicros, lastChangeMicros),
                     tail,
                     caughtUpMicros);
         }

@@ -112,13 +112,6 @@ public final class StandbyJobs implements AutoCloseable {
                     + "nothing else keeps both clusters from taking writes.";
         }
         StandbyState.Progress progress = state.progress();
-        boolean isClosed = !(head.ending() instanceof ArchiveSegment.Ending.None);
-        if (isClosed
-                && state.isWhole()
-                && progress.tail() == StandbyState.Tail.FINAL
-                && progress.checkpointMicros() == head.untilMicros()) {
-            return "The source is closed, and no write is lost. After this it cannot be reopened.";
-        }
         String obstacle =
                 head.history() != state.source().history()
                         ? "the archive has a hole"
@@ -126,8 +119,9 @@ public final class StandbyJobs implements AutoCloseable {
         String known =
                 obstacle.isEmpty() ? "" : " At present it cannot go on: " + sentence(obstacle);
         if (mode == StandbyState.Stage.PLANNED) {
-            return "The source is closed. The standby opens only if it can load the rest of the"
-                    + " archive, so that no write is lost."
+            return "The standby opens only after it has loaded the whole archive, and the closed"
+                    + " source has confirmed that. So no write is lost, and the source cannot be"
+                    + " reopened."
                     + known;
         }
         return "Writes of the source after %s are lost. The standby has those up to %s, and loses the ones between if it cannot load them.%s The archive is sealed, which closes the source for good.%sit takes writes until it sees the seal."

@@ -414,7 +414,12 @@ final class ArchiveControl {
         } else {
             return List.of();
         }
-        effects.addAll(standBy(isResponsible ? timing.round().toNanos() : patienceNanos(facts)));
+        // a planned promotion waits until its seal is seen
+        effects.addAll(
+                standBy(
+                        isResponsible
+                                ? timing.round().toNanos() / 4
+                                : timing.takeover().toNanos()));
         return effects;
     }
 

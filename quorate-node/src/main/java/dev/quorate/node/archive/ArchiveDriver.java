@@ -232,6 +232,14 @@ public final class ArchiveDriver implements AutoCloseable {
             head = segments.confirmedHead(look.knownMicros());
         }
         ClusterId cluster = host.view().cluster();
+        // a cluster that is still open must close, whether or not it can write there
+        if (head != null
+                && head.ending() instanceof ArchiveSegment.Ending.Seal(String standby)
+                && head.isOf(cluster.toString())
+                && host.state().closedStates().seen() instanceof HandOverState closed
+                && closed.stage() != HandOverState.Stage.REOPENING) {
+            segments.acknowledge(standby);
+        }
         if (head != null
                 && !head.isOf(cluster.toString())
                 && !new LocationClaim(catalog(), cluster).isHeld()) { // B5

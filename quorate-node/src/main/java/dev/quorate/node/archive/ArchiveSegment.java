@@ -267,7 +267,7 @@ public record ArchiveSegment(
     }
 
     /// Whether it reaches a time after its start, and shows that nothing has changed then.
-    boolean lacksChangeAt(long micros) {
+    public boolean lacksChangeAt(long micros) {
         return !header.isGap()
                 && micros <= header.untilMicros - (overflow.parts() == 0 ? 0 : 1)
                 && changes.stream().noneMatch(change -> change.micros() == micros);

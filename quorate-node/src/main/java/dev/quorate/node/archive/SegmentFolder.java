@@ -10,6 +10,7 @@ import dev.quorate.types.MalformedBytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -217,6 +218,21 @@ public final class SegmentFolder {
             }
         }
         throw new IOException("the last segment in " + this + " keeps changing");
+    }
+
+    /// Tells a standby that its seal is the head of the location that the source writes, and not
+    /// only of a copy (rule S8).
+    void acknowledge(String standby) throws IOException {
+        var _ = objects.create(acknowledgementOf(standby), Bytes.EMPTY);
+    }
+
+    /// Whether the source has done that.
+    public boolean isAcknowledged(String standby) throws IOException {
+        return objects.read(acknowledgementOf(standby)) != null;
+    }
+
+    private static String acknowledgementOf(String standby) {
+        return "sealed-" + HexFormat.of().toHexDigits(Hash64.of(Bytes.utf8(standby)));
     }
 
     /// The position for a backup whose cut is still to come; empty while the archive has no

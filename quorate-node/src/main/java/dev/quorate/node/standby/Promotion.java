@@ -97,7 +97,9 @@ final class Promotion {
                             claim.state(),
                             nameOf(host, claim.state()),
                             /* isForced= */ false);
+            boolean stops = false;
             if (refusal.isEmpty() && !hasLoaded(Objects.requireNonNull(head))) {
+                stops = true;
                 refusal = loadRest();
                 if (refusal.isEmpty() && !hasLoaded(head)) {
                     continue;
@@ -111,14 +113,33 @@ final class Promotion {
                                         claim.state()
                                                 .loader()
                                                 .reporting(
-                                                        ArchiveSettings.sentence(refusal),
-                                                        /* stops= */ false)));
+                                                        ArchiveSettings.sentence(refusal), stops)));
                 return;
             }
             if (seal(Objects.requireNonNull(head))) {
+                awaitAcknowledgement();
                 endLoading(/* isExact= */ true, "");
                 return;
             }
+        }
+    }
+
+    private boolean isAcknowledged() throws IOException {
+        return claim.catalog().segments().isAcknowledged(nameOf(host, claim.state()));
+    }
+
+    /// A seal in a copy of the archive would not keep the source from reopening.
+    private void awaitAcknowledgement() throws IOException {
+        long endNanos = host.scheduler().nanos() + 3 * claim.timing.takeover().toNanos();
+        while (!isAcknowledged()) {
+            if (host.scheduler().nanos() - endNanos >= 0) {
+                throw new BackupFailed(
+                        "the source has not confirmed the seal: it is stopped, or this location is"
+                            + " only a copy of its archive. Start it, or stop it for good and add"
+                            + " --force");
+            }
+            host.scheduler().sleep(claim.timing.round().toNanos() / 20);
+            claim.renew();
         }
     }
 
@@ -169,7 +190,7 @@ final class Promotion {
             }
             loss = ArchiveSettings.sentence(String.valueOf(lost.getMessage()));
         }
-        endLoading(hasLoaded(head), loss);
+        endLoading(hasLoaded(head) && isAcknowledged(), loss);
     }
 
     /// @return false if the source or another standby has appended a segment first

@@ -35,6 +35,8 @@ final class SegmentBatches {
     /// The start of the last segment that was loaded; 0 before the first.
     private long headMicros;
 
+    private boolean hasRead;
+
     /// Why the segment after the last batch cannot be loaded.
     private @Nullable BackupFailed obstacle;
 
@@ -69,7 +71,9 @@ final class SegmentBatches {
             changeMicros = Math.max(changeMicros, lastChangeMicros(segment));
         }
         if (changeMicros > 0) {
-            claim.record(claim.state().with(before.loading(last.untilMicros())), metadata); // S2
+            claim.record(
+                    claim.state().with(before.loading(last.untilMicros(), changeMicros)),
+                    metadata); // S2
             load(batch, reading.folder());
         }
         StandbyState.Progress after =
@@ -102,8 +106,12 @@ final class SegmentBatches {
         if (head.ending() instanceof ArchiveSegment.Ending.Seal(String standby)
                 && head.untilMicros() == state.progress().checkpointMicros()) {
             throw new BackupFailed(
-                    "the archive has ended, because the standby %s was promoted: follow the archive of that cluster instead"
-                            .formatted(standby));
+                    standby.equals(Promotion.nameOf(claim.host, state))
+                            ? "this standby has sealed the archive. If it was promoted then, its"
+                                    + " disks have returned to an earlier state, and its own writes"
+                                    + " are lost"
+                            : "the archive has ended, because the standby %s was promoted: follow the archive of that cluster instead"
+                                    .formatted(standby));
         }
         headMicros = head.afterMicros();
     }
@@ -115,11 +123,6 @@ final class SegmentBatches {
         SegmentFolder folder = claim.catalog().segments();
         SegmentReader reader =
                 new SegmentReader(folder, progress.checkpointMicros(), /* mayBePlain= */ false);
-        if (progress.changeMicros() != 0 && reader.lacksChangeAt(progress.changeMicros())) {
-            throw new BackupFailed(
-                    "the archive lacks a change that the standby has: the source and its archive"
-                            + " have returned to an earlier state");
-        }
         // without it, the next segment shows only its history
         var _ = reader.readPredecessor();
         return new Reading(folder, reader);
@@ -154,7 +157,27 @@ final class SegmentBatches {
         return batch;
     }
 
+    /// Rule S4: the archive must still have the last change that may be loaded. After a rollback it
+    /// reaches that time only with its next segment, so each one is checked.
+    private void requireLastChange(ArchiveSegment next, SegmentFolder folder) throws IOException {
+        long micros = claim.state().progress().changeMicros();
+        boolean isUndone =
+                micros > next.header().afterMicros()
+                        ? next.lacksChangeAt(micros)
+                        : !hasRead
+                                && micros != 0
+                                && new SegmentReader(folder, micros, /* mayBePlain= */ false)
+                                        .lacksChangeAt(micros);
+        if (isUndone) {
+            throw new BackupFailed(
+                    "the archive lacks a change that the standby has: the source and its archive"
+                            + " have returned to an earlier state");
+        }
+        hasRead = true;
+    }
+
     private void check(ArchiveSegment segment, SegmentFolder folder) throws IOException {
+        requireLastChange(segment, folder);
         int version = segment.header().clusterVersion();
         if (version > claim.host.state().view().version()) {
             throw new NewerSource("the source has cluster version " + version);

@@ -379,7 +379,8 @@ class StandbyIT {
         long entries = standby.entries();
         source.add("b", 2);
         standby.awaitWrites();
-        assertThat(standby.entries() - entries).isBetween(1L, 16L);
+        await("the status has the batch").atMost(LIMIT).until(() -> standby.entries() > entries);
+        assertThat(standby.entries() - entries).isLessThanOrEqualTo(16);
         await().atMost(LIMIT)
                 .until(() -> standby.run("standby", "status").contains("its lag is 0.0 s"));
         assertThat(standby.run("health")).doesNotContain("standby-", "restore-");

@@ -89,6 +89,12 @@ public final class StandbyRun {
                 && now.isSealed()) {
             bank.count("cancellations that a seal has beaten");
         }
+        // the closest race: a source soon sees a seal, and then refuses to cancel
+        if (cluster.isOneIn(9)
+                && stageOf(site.state()).equals("PLANNED")
+                && !stageOf(before).equals("PLANNED")) {
+            cluster.after(random.nextLong(20_000_000), this::cancelHandOver);
+        }
         if (isStriking && !stageOf(before).equals(stageOf(site.state())) && random.chance(0.25)) {
             site.cluster.after(random.nextLong(10_000_000), site::strike);
         }
@@ -145,7 +151,11 @@ public final class StandbyRun {
         }
         bank.stop();
         for (SimSite site : sites) {
-            await("all clusters to come to rest", () -> isAtRest(site));
+            // a transaction that was on its way when the source closed ends at its deadline
+            await(
+                    "all clusters to come to rest",
+                    ClusterRest.LIMIT.multipliedBy(2),
+                    () -> isAtRest(site));
         }
         standbys.forEach(this::check);
     }
@@ -161,7 +171,11 @@ public final class StandbyRun {
     }
 
     private void await(String what, BooleanSupplier condition) {
-        cluster.await(what, BOUND, () -> condition.getAsBoolean() ? "" : sites.toString());
+        await(what, BOUND, condition);
+    }
+
+    private void await(String what, Duration limit, BooleanSupplier condition) {
+        cluster.await(what, limit, () -> condition.getAsBoolean() ? "" : sites.toString());
     }
 
     private static boolean isAtRest(SimSite site) {
@@ -328,13 +342,15 @@ public final class StandbyRun {
                                     ? (isStriking ? 0.3 : 0)
                                     : (isStriking || !hasWholeStandby() ? 0.03 : 0);
                     if (source.state() != null && random.chance(chance)) {
-                        source.command(
-                                "cancel hand-over",
-                                host ->
-                                        new HandOver(host, archive.timing)
-                                                .cancel(/* forces= */ false));
+                        cancelHandOver();
                     }
                 });
+    }
+
+    private void cancelHandOver() {
+        source.command(
+                "cancel hand-over",
+                host -> new HandOver(host, archive.timing).cancel(/* forces= */ false));
     }
 
     private boolean hasSealer() {

@@ -1,5 +1,6 @@
 package dev.quorate.kvsim;
 
+import dev.quorate.kvsim.archive.CopiedArchiveRun;
 import dev.quorate.kvsim.archive.SimBank;
 import dev.quorate.kvsim.archive.StandbyRun;
 import dev.quorate.raft.RaftConfig;
@@ -26,7 +27,12 @@ public enum StandbyScenario implements CountingScenario {
 
     /// A standby is promoted by force, with or without a seal, while the source runs or after its
     /// end.
-    STANDBY_FORCED;
+    STANDBY_FORCED,
+    /// A standby follows a replica of the bucket. It seals that replica, or the archive returns to
+    /// an earlier state while the standby is within a batch. It must not open.
+    ///
+    /// Checks rules S4 and S8.
+    STANDBY_COPY;
 
     @Override
     public String label() {
@@ -42,18 +48,24 @@ public enum StandbyScenario implements CountingScenario {
                         .withRaftLimits(RaftConfig.Limits.DEFAULT);
         cluster.create(bank, config.resized(3, 2), Faults.NONE, 1, ClusterVersion.LATEST);
         List<SimBank> standbys = new ArrayList<>();
-        for (int left = bank.random.chance(0.4) ? 2 : 1; left > 0; left--) {
+        boolean hasCopy = this == STANDBY_COPY;
+        for (int left = !hasCopy && bank.random.chance(0.4) ? 2 : 1; left > 0; left--) {
             SimBank standby = new SimBank(cluster.another());
             standby.cluster.create(
                     standby,
-                    config.resized(standbys.isEmpty() ? 3 : 1, 1 + bank.random.nextInt(3)),
+                    config.resized(
+                            standbys.isEmpty() && !hasCopy ? 3 : 1, 1 + bank.random.nextInt(3)),
                     Faults.NONE,
                     1,
                     ClusterVersion.LATEST);
             standbys.add(standby);
         }
         try {
-            return bank.play("the standby", new StandbyRun(bank, standbys, this)::play);
+            return bank.play(
+                    "the standby",
+                    hasCopy
+                            ? new CopiedArchiveRun(bank, standbys.getFirst())::play
+                            : new StandbyRun(bank, standbys, this)::play);
         } finally {
             standbys.forEach(SimBank::close);
         }

@@ -116,7 +116,11 @@ public final class ArchiveRun {
                         hosts.put(
                                 process.id,
                                 new SimArchiveHost(
-                                        this, bank, process, () -> List.of(ExportRequest.STORE)));
+                                        this,
+                                        bank,
+                                        bucket,
+                                        process,
+                                        () -> List.of(ExportRequest.STORE)));
         faults = new LocationFaults(this);
         bucket.refusesDeletes = keep == 0 && random.chance(0.3);
         bucket.afterDelete =

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /// What operators and other programs do to the location of an archive.
 final class LocationFaults {
@@ -68,19 +69,36 @@ final class LocationFaults {
     /// A copy of the cluster has continued the same history in a bucket of its own, without
     /// changes.
     private void replaceByThatOfClone(String path) {
+        rewrite(
+                bucket,
+                run.keys,
+                path,
+                segment -> {
+                    ArchiveSegment.Link link = segment.header().link();
+                    if (link == null || segment.header().isGap()) {
+                        return segment;
+                    }
+                    bank.count("foreign segments");
+                    bank.cluster.event(path + " is replaced by that of a clone");
+                    return new ArchiveSegment(
+                            headerOfClone(segment.header(), link), List.of(), List.of());
+                });
+    }
+
+    /// Replaces a stored segment.
+    static void rewrite(
+            SimBucket bucket, Keyring keys, String path, UnaryOperator<ArchiveSegment> change) {
         String name = path.substring(path.indexOf('/') + 1);
         Bytes stored = bucket.lose(path);
-        ArchiveSegment.Header own =
+        ArchiveSegment old =
                 ArchiveSegment.decode(
-                                run.keys.id().isEmpty()
-                                        ? stored
-                                        : run.keys.decrypt(name, stored, name))
-                        .header();
-        ArchiveSegment.Link link = own.link();
-        if (link == null || own.isGap()) {
-            bucket.put(path, stored);
-            return;
-        }
+                        keys.id().isEmpty() ? stored : keys.decrypt(name, stored, name));
+        ArchiveSegment changed = change.apply(old);
+        bucket.put(path, changed.equals(old) ? stored : keys.encrypt(name, changed.encode()));
+    }
+
+    private ArchiveSegment.Header headerOfClone(
+            ArchiveSegment.Header own, ArchiveSegment.Link link) {
         List<LogAnchor> anchors =
                 link.anchors().stream()
                         .map(one ->
@@ -89,22 +107,16 @@ final class LocationFaults {
                                         one.index(),
                                         one.stampMicros() + 1 + random.nextInt(1_000)))
                         .toList();
-        ArchiveSegment.Header other =
-                new ArchiveSegment.Header(
-                        own.afterMicros(),
-                        own.untilMicros(),
-                        own.archive(),
-                        own.lineage(),
-                        own.writer(),
-                        own.sinceMicros(),
-                        own.gaps(),
-                        new ArchiveSegment.Link(
-                                link.cluster(), link.previous(), link.lastAfterMicros(), anchors));
-        bucket.put(
-                path,
-                run.keys.encrypt(name, new ArchiveSegment(other, List.of(), List.of()).encode()));
-        bank.count("foreign segments");
-        bank.cluster.event(path + " is replaced by that of a clone");
+        return new ArchiveSegment.Header(
+                own.afterMicros(),
+                own.untilMicros(),
+                own.archive(),
+                own.lineage(),
+                own.writer(),
+                own.sinceMicros(),
+                own.gaps(),
+                new ArchiveSegment.Link(
+                        link.cluster(), link.previous(), link.lastAfterMicros(), anchors));
     }
 
     private void addForeignFile(String beside) {

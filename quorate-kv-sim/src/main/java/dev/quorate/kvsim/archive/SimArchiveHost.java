@@ -49,6 +49,7 @@ final class SimArchiveHost implements StandbyHost {
 
     private final ArchiveRun run;
     private final SimBank bank;
+    private final SimBucket bucket;
     private final Supplier<List<String>> formats;
     private final StoreProcess process;
     private @Nullable ArchiveDriver archive;
@@ -60,12 +61,17 @@ final class SimArchiveHost implements StandbyHost {
 
     /// @param bank the program of the process's cluster
     SimArchiveHost(
-            ArchiveRun run, SimBank bank, StoreProcess process, Supplier<List<String>> formats) {
+            ArchiveRun run,
+            SimBank bank,
+            SimBucket bucket,
+            StoreProcess process,
+            Supplier<List<String>> formats) {
         this.run = run;
         this.bank = bank;
+        this.bucket = bucket;
         this.formats = formats;
         this.process = process;
-        feed = feedOf(run.bucket);
+        feed = feedOf(bucket);
         process.after(
                 LOOK_NANOS,
                 () -> {
@@ -75,10 +81,10 @@ final class SimArchiveHost implements StandbyHost {
     }
 
     /// A feed of this node without cached cursors.
-    ArchiveFeed feedOf(SimBucket bucket) {
+    ArchiveFeed feedOf(SimBucket location) {
         return new ArchiveFeed(
                 process.node::metadata,
-                _ -> new BackupCatalog(bucket.of(process), run.keys),
+                _ -> new BackupCatalog(location.of(process), run.keys),
                 new ReplicaQueries(process.node::group, process, process.id),
                 run.timing,
                 PIECE_BYTES);
@@ -128,7 +134,7 @@ final class SimArchiveHost implements StandbyHost {
 
     @Override
     public BackupCatalog open(TargetAddress target) {
-        return new BackupCatalog(run.bucket.of(process), run.keys);
+        return new BackupCatalog(bucket.of(process), run.keys);
     }
 
     @Override

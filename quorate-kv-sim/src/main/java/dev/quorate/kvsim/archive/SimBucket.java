@@ -96,6 +96,13 @@ final class SimBucket {
         return copy;
     }
 
+    /// Repeats this bucket's writes and deletes in another one, whose own objects stay unless they
+    /// have the same names.
+    void replicateTo(SimBucket copy) {
+        copy.objects.keySet().removeAll(written.keySet());
+        copy.objects.putAll(objects);
+    }
+
     private Stored store(String path, Bytes content) {
         Stored stored = new Stored(content, cluster.simulation().trueTimeMicros());
         written.putIfAbsent(path, stored);

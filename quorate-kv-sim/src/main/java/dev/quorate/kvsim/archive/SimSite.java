@@ -45,8 +45,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// One cluster of a [StandbyRun]: it runs the production drivers, executes an operator's commands,
-/// and checks what must hold in each step of a closed cluster.
+/// One cluster of a scenario of standbys: it runs the production drivers, executes an operator's
+/// commands, and checks what must hold in each step of a closed cluster.
 final class SimSite {
     /// What a later program stores.
     static final String LATER_FORMAT = "a later format";
@@ -84,14 +84,15 @@ final class SimSite {
         void changed(SimSite site, @Nullable ClosedState before);
     }
 
-    SimSite(ArchiveRun run, SimBank bank, Listener listener) {
+    SimSite(ArchiveRun run, SimBank bank, SimBucket bucket, Listener listener) {
         this.run = run;
         this.bank = bank;
         cluster = bank.cluster;
         bank.whenStarted =
                 process -> {
                     process.node.seeEveryEntry();
-                    SimArchiveHost host = new SimArchiveHost(run, bank, process, this::formats);
+                    SimArchiveHost host =
+                            new SimArchiveHost(run, bank, bucket, process, this::formats);
                     StandbyDriver driver = new StandbyDriver(host, run.timing);
                     nodes.put(process.id, new Node(host, driver));
                     process.after(0, driver::start);

@@ -58,7 +58,7 @@ public final class StandbyRun {
     }
 
     private SimSite siteOf(SimBank program) {
-        return new SimSite(archive, program, this::changed);
+        return new SimSite(archive, program, archive.bucket, this::changed);
     }
 
     /// Checks each change of any group 0, and strikes at some changes of a stage.

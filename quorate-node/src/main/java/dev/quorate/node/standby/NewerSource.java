@@ -10,7 +10,7 @@ final class NewerSource extends BackupFailed {
     NewerSource(String cause) {
         super(
                 cause
-                        + ". Start all nodes of the standby with the source's program; it then"
-                        + " continues by itself");
+                        + ". Start all nodes of the standby with the source's program; the standby"
+                        + " then continues by itself");
     }
 }

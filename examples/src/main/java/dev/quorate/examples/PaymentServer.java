@@ -92,16 +92,17 @@ public final class PaymentServer implements AutoCloseable {
     }
 
     static Shop.Webhooks webhooks(int port) {
+        return webhooks("http://127.0.0.1:" + port);
+    }
+
+    static Shop.Webhooks webhooks(String url) {
         HttpClient http = newClient();
         return (order, event) -> {
             var _ =
                     send(
                             http,
                             "POST",
-                            "http://127.0.0.1:"
-                                    + port
-                                    + "/"
-                                    + URLEncoder.encode(order, StandardCharsets.UTF_8),
+                            url + "/" + URLEncoder.encode(order, StandardCharsets.UTF_8),
                             event);
         };
     }

@@ -1,12 +1,12 @@
 package dev.quorate.examples;
 
 import static dev.quorate.tables.relation.Expr.column;
+import static dev.quorate.tables.relation.SortKey.ascending;
 
 import dev.quorate.admin.NodeAdmin;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityHandle;
-import dev.quorate.indexes.EntityTable;
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.KvStateMachines;
 import dev.quorate.listener.server.ListenerSettings;
@@ -15,8 +15,8 @@ import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
 import dev.quorate.node.Procedures;
 import dev.quorate.node.Quorate;
-import dev.quorate.tables.Column;
-import dev.quorate.tables.search.Text;
+import dev.quorate.tables.Page;
+import dev.quorate.tables.Row;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,14 +29,7 @@ import java.util.stream.Collectors;
 /// A node of `./build soak`: the [Shop] beside the Redis store, with accounts whose handler changes
 /// in each deployment. `SoakIT` of `quorate-app` compiles and runs it.
 public final class SoakShop {
-    /// As 0.3.0 declares it, so that searches work while a cluster is upgraded from that release.
-    private static final EntityTable<Shop.Stock> ITEMS =
-            EntityTable.of(
-                            Shop.STOCK,
-                            Column.integer("count"),
-                            Column.integer("price"),
-                            Column.englishText("description"))
-                    .indexed("description");
+    private static final int PAGE_ROWS = 3;
 
     record Account(long balance, long writes) {}
 
@@ -56,6 +49,10 @@ public final class SoakShop {
 
     record Sales() implements Read<Map<String, Long>> {}
 
+    record Declined(String token) implements Read<Keys> {}
+
+    record Keys(List<String> keys, String next) {}
+
     private SoakShop() {}
 
     /// Takes the node's directory and address, the URL of the payment server, the number of the
@@ -71,14 +68,21 @@ public final class SoakShop {
                 Quorate node =
                         Quorate.builder(home)
                                 .machines(
-                                        Entities.of(Shop.ORDER, Shop.STOCK, accounts)
-                                                .with(ShopQueries.ORDERS, ITEMS)
+                                        Entities.of(
+                                                        Shop.ORDER,
+                                                        Shop.STOCK,
+                                                        SoakAlarm.ALARM,
+                                                        accounts)
+                                                .with(ShopQueries.ORDERS, ShopQueries.ITEMS)
                                                 .beside(store))
                                 .procedures(procedures(accounts))
                                 .start()) {
             new SoakCacheSize(store).publishIn(Path.of(args[4]));
+            Shop.Webhooks webhooks = PaymentServer.webhooks(args[2]);
             node.register(
-                    Shop.tasks(PaymentServer.client(args[2])).and(Shop.webhooks((_, _) -> {})));
+                    Shop.tasks(PaymentServer.client(args[2]))
+                            .and(Shop.webhooks(webhooks))
+                            .and(SoakAlarm.tasks(webhooks)));
             var _ = node.ended().thenRun(stop::countDown);
             Runtime.getRuntime()
                     .addShutdownHook(
@@ -139,12 +143,13 @@ public final class SoakShop {
                 .query(
                         Search.class,
                         (node, search) ->
-                                Text.of(ITEMS.table(), "description")
-                                        .where(column("count").gt(0))
-                                        .search(node.queries(), search.words(), 10)
+                                ShopQueries.search(node.queries(), search.words(), "")
+                                        .page()
+                                        .items()
                                         .stream()
                                         .map(hit -> hit.row().key())
                                         .toList())
+                .query(Declined.class, SoakShop::declined)
                 .query(
                         Sales.class,
                         (node, _) ->
@@ -153,5 +158,16 @@ public final class SoakShop {
                                                 Collectors.toMap(
                                                         row -> row.getString("item"),
                                                         row -> row.getLong("count"))));
+    }
+
+    private static Keys declined(Quorate node, Declined declined) {
+        Page<String> page =
+                ShopQueries.ORDERS
+                        .records()
+                        .where(column("card").eq("declined"))
+                        .orderBy(ascending("item"))
+                        .page(node.queries(), PAGE_ROWS, declined.token())
+                        .map(Row::key);
+        return new Keys(page.items(), page.next());
     }
 }

@@ -35,7 +35,7 @@ final class SoakClient implements AutoCloseable {
     private static final int PIPELINES_PER_KEY = 100;
 
     private static final Set<String> REFUSALS =
-            Set.of("MOVED", "TRYAGAIN", "CLUSTERDOWN", "LOADING", "OOM");
+            Set.of("MOVED", "TRYAGAIN", "CLUSTERDOWN", "LOADING", "OOM", "HANDED_OVER");
 
     private final String prefix;
     private final List<String> addresses;

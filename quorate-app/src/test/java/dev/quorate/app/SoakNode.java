@@ -66,6 +66,11 @@ final class SoakNode {
         wipe();
     }
 
+    /// Whether it is the only node of the second cluster.
+    private boolean isStandby() {
+        return number > SoakRun.NODES;
+    }
+
     Path file(String extension) {
         return directory.resolve("node-" + number + "." + extension);
     }
@@ -101,13 +106,18 @@ final class SoakNode {
             builder.environment()
                     .putAll(
                             Map.of(
-                                    "QUORATE_CLUSTER_NAME", "soak",
+                                    "QUORATE_CLUSTER_NAME",
+                                    isStandby() ? "standby" : "soak",
                                     "QUORATE_CLUSTER_SECRET_FILE",
-                                            directory.resolve("secret").toString(),
+                                    directory.resolve("secret").toString(),
                                     "QUORATE_CLUSTER_FOUNDERS",
-                                            "10.0.0.1,10.0.0.2,10.0.0.3,10.0.0.4,10.0.0.5",
-                                    "QUORATE_CLUSTER_GROUPS", Integer.toString(SoakOperator.GROUPS),
-                                    "QUORATE_CHECK_INTERVAL", "30s"));
+                                    isStandby()
+                                            ? host
+                                            : "10.0.0.1,10.0.0.2,10.0.0.3,10.0.0.4,10.0.0.5",
+                                    "QUORATE_CLUSTER_GROUPS",
+                                    Integer.toString(SoakPlacement.GROUPS),
+                                    "QUORATE_CHECK_INTERVAL",
+                                    "30s"));
             builder.command().addAll(JAVA);
             builder.command().addAll(LocalS3.nodeOptions());
             builder.command()
@@ -205,6 +215,13 @@ final class SoakNode {
 
     Fleet.Ran run(String... arguments) {
         return Fleet.run(home, arguments);
+    }
+
+    /// Repeats a command until it prints a text.
+    void awaitOutput(String expected, String... command) {
+        await().atMost(SoakRun.LIMIT)
+                .pollInterval(Duration.ofSeconds(2))
+                .untilAsserted(() -> assertThat(run(command).expect(0)).contains(expected));
     }
 
     @Override

@@ -3,35 +3,27 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.types.KeySlot;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Runs the commands of the soak's operator. A command may fail while faults last.
 final class SoakOperator {
-    static final int GROUPS = 3;
-    private static final int SPLITS_MAX = 3;
     private static final String BUCKET = "s3://" + LocalS3.BUCKET + "/soak";
 
-    final AtomicInteger moves = new AtomicInteger();
-    final AtomicInteger splits = new AtomicInteger();
     final AtomicInteger backups = new AtomicInteger();
     private final List<SoakNode> nodes;
     private final Path directory;
     private final String key;
     private final Random random;
-    private final Map<Integer, Integer> owners = new HashMap<>();
+
     private volatile boolean hasArchive;
 
     SoakOperator(List<SoakNode> nodes, Path directory, long seed) throws IOException {
@@ -60,7 +52,7 @@ final class SoakOperator {
                                 "--dir",
                                 prepared.toString(),
                                 "--groups",
-                                Integer.toString(GROUPS),
+                                Integer.toString(SoakPlacement.GROUPS),
                                 "--replication-factor",
                                 "3"));
         nodes.forEach(node ->
@@ -90,36 +82,6 @@ final class SoakOperator {
         hasArchive = true;
     }
 
-    /// Moves a vShard that is under load.
-    void move() {
-        int vshard =
-                KeySlot.vshardOf(
-                                SoakRun.TAGS
-                                        .get(random.nextInt(SoakRun.TAGS.size()))
-                                        .getBytes(StandardCharsets.UTF_8))
-                        .value();
-        int from = owners.getOrDefault(vshard, 1 + vshard % GROUPS);
-        int to = 1 + (from + random.nextInt(GROUPS - 1)) % GROUPS;
-        if (attempt(
-                moves,
-                "groups",
-                "move",
-                Integer.toString(vshard),
-                "--to",
-                Integer.toString(to),
-                "--wait",
-                "--timeout",
-                "30s")) {
-            owners.put(vshard, to);
-        }
-    }
-
-    void split() {
-        if (splits.get() < SPLITS_MAX) {
-            attempt(splits, "groups", "split", Integer.toString(1 + random.nextInt(GROUPS)));
-        }
-    }
-
     void backUp() {
         if (hasArchive) {
             attempt(backups, "backup", BUCKET, "--key-file", key);
@@ -128,7 +90,8 @@ final class SoakOperator {
         }
     }
 
-    private boolean attempt(AtomicInteger successes, String... command) {
+    /// Runs a command on any node, and counts its success.
+    boolean attempt(AtomicInteger successes, String... command) {
         Fleet.Ran ran = anyNode().run(command);
         if (ran.exitCode() == 0) {
             successes.incrementAndGet();
@@ -153,25 +116,34 @@ final class SoakOperator {
                                 .allMatch(line -> line.contains("active")));
     }
 
-    void awaitOutput(String expected, String... command) {
-        await().atMost(SoakRun.LIMIT)
-                .pollInterval(Duration.ofSeconds(2))
-                .untilAsserted(
-                        () -> assertThat(anyNode().run(command).expect(0)).contains(expected));
-    }
-
-    void compareReplicas() {
-        SoakRun.print(anyNode().run("check").expect(0));
+    /// Compares the replicas of a cluster.
+    static void compareReplicas(List<SoakNode> cluster) {
+        SoakRun.print(cluster.getFirst().run("check").expect(0));
         // the clean check would hide an earlier mismatch
-        nodes.forEach(node ->
+        cluster.forEach(node ->
                 assertThat(node.file("log"))
                         .content()
                         .doesNotContainPattern("replicas of g\\d+ differ"));
     }
 
-    /// Destroys the cluster, and restores its archive into a new one.
+    /// Starts a second cluster, which follows the archive.
+    void startStandby(SoakNode standby) throws IOException {
+        standby.hasShop = true;
+        standby.launch();
+        standby.awaitReady();
+        standby.run("standby", "follow", BUCKET, "--key-file", key).expect(0);
+    }
+
+    /// Closes the cluster, and opens its standby, which must have followed through all faults.
+    void handOver(SoakNode standby) {
+        SoakRun.print(standby.run("standby", "status").expect(0));
+        SoakRun.print(anyNode().run("standby", "hand-over", "--yes").expect(0));
+        SoakRun.print(standby.run("standby", "promote", "--yes").expect(0));
+    }
+
+    /// Destroys the closed cluster, and restores its archive into a new one.
     void restore() throws IOException, InterruptedException {
-        SoakRun.print(anyNode().run("backup", BUCKET, "--stop").expect(0));
+
         for (SoakNode node : nodes) {
             node.end("KILL");
             node.wipe();

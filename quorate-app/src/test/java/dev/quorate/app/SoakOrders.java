@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
-/// The customers of the shop, and the audit of its orders, stock, payments and indexes. An order's
-/// key is also its card.
+/// The customers of the shop, and the audit of its orders, stock, payments, webhooks and indexes.
+/// An order's key is also its card.
 final class SoakOrders {
     record Place(String item, String card, Duration timeout) implements Write<Void> {}
 
@@ -42,6 +42,7 @@ final class SoakOrders {
 
     private final SoakCalls calls;
     private final SoakPayments payments;
+    private final SoakPages pages;
     private final Random random;
     private final SequencedMap<String, Place> open = new LinkedHashMap<>();
     private final Map<String, Order> ended = new HashMap<>();
@@ -49,6 +50,7 @@ final class SoakOrders {
     SoakOrders(SoakCalls calls, SoakPayments payments, long seed) {
         this.calls = calls;
         this.payments = payments;
+        pages = new SoakPages(calls);
         random = new Random(seed);
     }
 
@@ -75,6 +77,12 @@ final class SoakOrders {
                         Duration.ofMillis(random.nextInt(5) == 0 ? random.nextInt(500) : 20_000));
         calls.call(() -> client.entity("order", key).once("place").ask(place));
         open.put(key, place);
+        if (!place.card().equals(key)) {
+            pages.placed(key, place.item());
+        }
+        if (random.nextInt(5) == 0) {
+            pages.readNext(client);
+        }
         if (place.card().equals(key) && random.nextInt(5) == 0) {
             assertThat(calls.call(() -> client.call(new OrdersOf(key)))).containsExactly(key);
         }
@@ -123,6 +131,14 @@ final class SoakOrders {
         return calls.call(() -> client.entity("order", key).ask(new AwaitEnd()));
     }
 
+    private void verifyWebhooks(String key, Order order) {
+        assertThat(payments.eventsOf(key))
+                .as("the webhooks of %s", key)
+                .isIn(
+                        List.of("PLACED", order.stage()),
+                        List.of("PLACED", "REMINDER", order.stage()));
+    }
+
     /// Audits the shop, whose outboxes must be empty.
     void verify(QuorateClient client) {
         ended.keySet().stream()
@@ -131,6 +147,8 @@ final class SoakOrders {
                         assertThat(found.getValue())
                                 .as(found.getKey())
                                 .isEqualTo(ended.get(found.getKey())));
+        ended.forEach(this::verifyWebhooks);
+        pages.verify(client);
         List<Order> paid =
                 ended.values().stream().filter(order -> order.stage().equals("PAID")).toList();
         assertThat(Set.copyOf(payments.cards.values()).size())

@@ -6,12 +6,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Executors;
 
-/// The soak's payment provider. While it is down it still books payments, but sends no reply.
+/// The soak's payment provider, which also receives the webhooks. While it is down it still books
+/// requests, but sends no reply.
 final class SoakPayments implements AutoCloseable {
     private static final int PORT = 8000;
     static final String URL = "http://" + MachineNetwork.OPERATOR + ":" + PORT;
@@ -21,6 +24,7 @@ final class SoakPayments implements AutoCloseable {
 
     final Set<String> refunds = ConcurrentHashMap.newKeySet();
     volatile boolean isDown;
+    private final Map<String, Set<String>> events = new ConcurrentHashMap<>();
     private final HttpServer server;
 
     SoakPayments() throws IOException {
@@ -40,6 +44,8 @@ final class SoakPayments implements AutoCloseable {
             String id = request.getRequestURI().getPath().substring(1);
             int status = 200;
             switch (new String(request.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)) {
+                case String event when request.getRequestMethod().equals("POST") ->
+                        events.computeIfAbsent(id, _ -> new CopyOnWriteArraySet<>()).add(event);
                 case "" -> refunds.add(id);
                 case "declined" -> status = 402;
                 case String card ->
@@ -50,6 +56,12 @@ final class SoakPayments implements AutoCloseable {
                 request.sendResponseHeaders(status, -1);
             }
         }
+    }
+
+    /// The webhooks of an entity, in the order of their first arrival. A late attempt may repeat
+    /// one at any time.
+    List<String> eventsOf(String key) {
+        return List.copyOf(events.getOrDefault(key, Set.of()));
     }
 
     @Override

@@ -16,7 +16,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -24,8 +23,8 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 
 /// The whole product on five nodes, under overlapping faults and operations. Models check every
-/// reply, then the final state, and then a restore of the archive. The first failure ends the
-/// process; [SoakIT] starts it, and cleans up.
+/// reply, then the final state, and that again in a promoted standby and in a restore of the
+/// archive. The first failure ends the process; [SoakIT] starts it, and cleans up.
 final class SoakRun {
     static final int NODES = 5;
     static final List<String> TAGS = List.of("{a}", "{b}", "{c}");
@@ -53,7 +52,10 @@ final class SoakRun {
     private final SoakLock lock = new SoakLock(calls);
     private final SoakFeed feed = new SoakFeed(calls);
     private final SoakOrders orders;
+    private final SoakAlarms alarms;
     private final SoakOperator operator;
+    private final SoakPlacement placement;
+    private final SoakNode standby;
 
     private SoakRun(Path directory, String network, SoakPayments payments) throws IOException {
         long seed = Long.getLong("test.seed", 1);
@@ -65,13 +67,16 @@ final class SoakRun {
             nodes.add(new SoakNode(number, directory, network));
         }
         orders = new SoakOrders(calls, payments, random.nextLong());
+        alarms = new SoakAlarms(calls, payments, random.nextLong());
         operator = new SoakOperator(nodes, directory, random.nextLong());
+        placement = new SoakPlacement(operator, FAULTS.dividedBy(6), random.nextLong());
+        standby = new SoakNode(NODES + 1, directory, network);
         for (String tag : TAGS) {
             for (int port : List.of(SoakNode.PLAIN_PORT, SoakNode.CLUSTER_PORT)) {
                 redis.add(
                         new SoakClient(
                                 tag + port + ":",
-                                addresses(port),
+                                addresses(nodes, port),
                                 number -> nodes.get(number - 1).release != null,
                                 random.nextLong()));
             }
@@ -98,15 +103,17 @@ final class SoakRun {
         operator.startAll();
         restartUnderFullLoad();
         SoakOperator.awaitWhole(nodes.getFirst());
+        placement.makeCompact();
         operator.startArchive();
+        operator.startStandby(standby);
         SoakSamples samples =
                 new SoakSamples(
                         nodes,
                         calls,
                         () -> redis.stream().mapToLong(SoakClient::acknowledged).sum(),
                         directory);
-        try (QuorateClient client = connect(SoakNode.CLUSTER_PORT);
-                QuorateClient other = connect(SoakNode.PLAIN_PORT)) {
+        try (QuorateClient client = connect(nodes, SoakNode.CLUSTER_PORT);
+                QuorateClient other = connect(nodes, SoakNode.PLAIN_PORT)) {
             orders.supply(client);
             try (ScheduledExecutorService load = Executors.newScheduledThreadPool(20)) {
                 startRedisClients(load, PAUSE.multipliedBy(3));
@@ -117,31 +124,35 @@ final class SoakRun {
                 await("each operation")
                         .atMost(LIMIT)
                         .until(() ->
-                                Stream.of(
-                                                operator.moves,
-                                                operator.splits,
-                                                operator.backups,
-                                                lock.grants)
-                                        .allMatch(count -> count.get() > 0));
+                                placement.hasReturned()
+                                        && operator.backups.get() > 0
+                                        && lock.grants.get() > 0);
             }
             redis.forEach(one -> print(one.describe()));
             print(
-                    "%s moves, %s splits, %s backups, %s grants of the lock; retries: %s"
-                            .formatted(
-                                    operator.moves,
-                                    operator.splits,
-                                    operator.backups,
-                                    lock.grants,
-                                    calls.retries));
+                    "%s, %s backups, %s grants of the lock; retries: %s"
+                            .formatted(placement, operator.backups, lock.grants, calls.retries));
             orders.awaitAll(client);
             accounts.forEach(one -> feed.verify(client, one.histories));
-            verify(client);
+            verify(nodes, client);
+            alarms.scheduleDistant(client);
         }
+        try (ScheduledExecutorService load = Executors.newScheduledThreadPool(10)) {
+            startRedisClients(load, PAUSE);
+            awaitWrites();
+            operator.handOver(standby);
+        }
+        verifyCopy(List.of(standby));
         operator.restore();
-        try (QuorateClient client = connect(SoakNode.CLUSTER_PORT)) {
-            verify(client);
-        }
+        verifyCopy(nodes);
         samples.requireNoGrowth();
+    }
+
+    private void verifyCopy(List<SoakNode> cluster) {
+        try (QuorateClient client = connect(cluster, SoakNode.CLUSTER_PORT)) {
+            alarms.cancelDistant(client);
+            verify(cluster, client);
+        }
     }
 
     /// Kills nodes while the store's clients saturate them. Those of an earlier release return one
@@ -149,7 +160,7 @@ final class SoakRun {
     private void restartUnderFullLoad() throws IOException, InterruptedException {
         try (ScheduledExecutorService load = Executors.newScheduledThreadPool(10)) {
             startRedisClients(load, Duration.ofMillis(30));
-            repeat(load, PAUSE, operator::move);
+            repeat(load, PAUSE, placement::move);
             repeat(load, Duration.ofSeconds(4), operator::backUp);
             for (SoakNode node : FROM.isEmpty() ? List.of(operator.anyNode()) : nodes) {
                 SoakNode any = operator.anyNode();
@@ -157,7 +168,8 @@ final class SoakRun {
                 restart(node, null);
                 print(node + " runs this build");
             }
-            operator.awaitOutput("uses version " + ClusterVersion.LATEST, "upgrade", "status");
+            operator.anyNode()
+                    .awaitOutput("uses version " + ClusterVersion.LATEST, "upgrade", "status");
             for (SoakNode node : nodes) {
                 if (!node.hasShop) {
                     node.hasShop = true;
@@ -206,9 +218,9 @@ final class SoakRun {
         }
         repeat(load, PAUSE, () -> orders.step(client));
         repeat(load, PAUSE, () -> feed.step(other));
-        repeat(load, Duration.ofSeconds(5), operator::move);
+        repeat(load, PAUSE.multipliedBy(5), () -> alarms.step(other));
+        repeat(load, Duration.ofSeconds(5), placement::step);
         repeat(load, FAULTS.dividedBy(6).plusSeconds(10), operator::backUp);
-        repeat(load, FAULTS.dividedBy(4).plusSeconds(60), operator::split);
     }
 
     private SoakAccounts newAccounts() {
@@ -245,25 +257,26 @@ final class SoakRun {
         awaitWrites();
     }
 
-    private void verify(QuorateClient client) {
-        operator.awaitOutput("All outboxes are empty", "outbox");
+    private void verify(List<SoakNode> cluster, QuorateClient client) {
+        cluster.getLast().awaitOutput("All outboxes are empty", "outbox");
+        alarms.verify(client);
         orders.verify(client);
         accounts.forEach(one -> one.verify(client));
         try (Jedis jedis =
                 new Jedis(
-                        HostAndPort.from(operator.anyNode().at(SoakNode.PLAIN_PORT)),
+                        HostAndPort.from(cluster.getFirst().at(SoakNode.PLAIN_PORT)),
                         DefaultJedisClientConfig.builder().timeoutMillis(60_000).build())) {
             redis.forEach(one -> one.verify(jedis));
         }
-        operator.compareReplicas();
+        SoakOperator.compareReplicas(cluster);
     }
 
-    private QuorateClient connect(int port) {
-        return QuorateClient.builder(addresses(port).toArray(String[]::new)).connect();
+    private static QuorateClient connect(List<SoakNode> cluster, int port) {
+        return QuorateClient.builder(addresses(cluster, port).toArray(String[]::new)).connect();
     }
 
-    private List<String> addresses(int port) {
-        return nodes.stream().map(node -> node.at(port)).toList();
+    private static List<String> addresses(List<SoakNode> cluster, int port) {
+        return cluster.stream().map(node -> node.at(port)).toList();
     }
 
     private static void repeat(ScheduledExecutorService threads, Duration pause, Step step) {

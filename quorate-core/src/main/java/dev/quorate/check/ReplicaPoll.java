@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /// Repeats one question until each replica has a final finding or has made no progress for a while.
 final class ReplicaPoll {
     /// How long a replica may be silent or behind.
-    static final long PATIENCE_NANOS = 10_000_000_000L;
+    static final long REPLY_TIMEOUT_NANOS = 10_000_000_000L;
 
     private static final long PAUSE_NANOS_MIN = 50_000_000;
     private static final long PAUSE_NANOS_MAX = 1_000_000_000;
@@ -38,7 +38,7 @@ final class ReplicaPoll {
         askAtNanos = group.now().nanos();
         for (NodeId node : nodes) {
             findings.put(node, new Unable("it does not reply"));
-            deadlinesNanos.put(node, askAtNanos + PATIENCE_NANOS);
+            deadlinesNanos.put(node, askAtNanos + REPLY_TIMEOUT_NANOS);
         }
     }
 
@@ -63,7 +63,7 @@ final class ReplicaPoll {
         Finding finding = response.finding();
         findings.put(from, finding);
         if (finding == Stage.WORKING || (finding == Stage.REBUILDING && awaitsRebuilds)) {
-            deadlinesNanos.put(from, group.now().nanos() + PATIENCE_NANOS);
+            deadlinesNanos.put(from, group.now().nanos() + REPLY_TIMEOUT_NANOS);
         } else if (finding != Stage.BEHIND && finding != Stage.REBUILDING) {
             deadlinesNanos.remove(from);
         }

@@ -51,7 +51,7 @@ public final class ArchivedMoments {
         return in(BackupCatalog.at(TargetAddress.of(directory)));
     }
 
-    /// The same.
+    /// The ranges of time that can be restored from a catalog.
     ///
     /// @param damage receives a sentence for each place at which the archive is damaged
     /// @param damagedIds backups whose content is damaged
@@ -215,7 +215,7 @@ public final class ArchivedMoments {
         }
     }
 
-    /// The latest backup that is not of another history than the changes beside it.
+    /// The latest backup that belongs to the same history as the archived changes.
     static StoredBackup latestRelated(BackupCatalog directory) throws IOException {
         List<BackupCatalog.Entry> all = directory.required();
         for (BackupCatalog.Entry one : all.reversed()) {

@@ -258,7 +258,7 @@ public final class ClientCore {
         }
         giveUp(call -> !lasting.contains(call));
         List.copyOf(paused).forEach(PollRetries::resume);
-        series.hurry();
+        series.flushAcks();
         whenSettled = done;
         timers.after(CLOSE_NANOS, this::disconnect);
     }

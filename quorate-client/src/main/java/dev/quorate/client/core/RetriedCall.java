@@ -49,7 +49,7 @@ public final class RetriedCall {
     private final List<NodeConnection> inFlight = new ArrayList<>(1);
     private ClientTimers.Timer pause = ClientTimers.Timer.NONE;
     private List<String> identity = List.of();
-    private WriteSeries.@Nullable Place place;
+    private WriteSeries.@Nullable SequenceNumber sequenceNumber;
     private long limitNanos = FIRST_LIMIT_NANOS;
     private String avoided;
     private String address = "";
@@ -175,11 +175,11 @@ public final class RetriedCall {
             return true;
         }
         long expiry = map.logMicros(core.timers.now()) + leftNanos() / 1_000 + GRACE_MICROS;
-        place = map.hasProtocol2() ? core.series.next() : null;
+        sequenceNumber = map.hasProtocol2() ? core.series.next() : null;
         identity =
-                place == null
+                sequenceNumber == null
                         ? List.of("ID", core.newId(), Long.toString(expiry))
-                        : place.words(expiry);
+                        : sequenceNumber.words(expiry);
         return true;
     }
 
@@ -191,10 +191,10 @@ public final class RetriedCall {
     /// Lets the next attempt take a new id. No attempt with the present one may have been applied.
     private void forgetIdentity() {
         identity = List.of();
-        if (place != null) {
-            place.close();
-            place = null;
-            core.series.hurry();
+        if (sequenceNumber != null) {
+            sequenceNumber.close();
+            sequenceNumber = null;
+            core.series.flushAcks();
         }
     }
 
@@ -226,7 +226,7 @@ public final class RetriedCall {
     private final class Sent implements NodeConnection.Attempt {
         private final NodeConnection connection;
         private final ClientTime time = core.timers.now();
-        private final WriteSeries.@Nullable Place own = place;
+        private final WriteSeries.@Nullable SequenceNumber own = sequenceNumber;
         private final boolean asksForKey =
                 core.connections.map.hasProtocol2()
                         && core.routes.asks(command, core.timers.nanos());
@@ -338,8 +338,8 @@ public final class RetriedCall {
         core.timers.cancel(deadline);
         core.timers.cancel(pause);
         core.connections.waiting.remove(WaitingCalls.Room.of(command), number);
-        if (place != null) {
-            place.close();
+        if (sequenceNumber != null) {
+            sequenceNumber.close();
         }
         core.ended(this);
     }

@@ -25,7 +25,7 @@ final class WriteSeries {
     private static final long RETRY_NANOS = DELAY_NANOS / 10;
 
     private final ClientCore core;
-    private final Map<NodeConnection, Debt> debts = new LinkedHashMap<>();
+    private final Map<NodeConnection, PendingAcks> pending = new LinkedHashMap<>();
     private @Nullable Series current;
 
     private static final class Series {
@@ -46,11 +46,11 @@ final class WriteSeries {
     }
 
     /// The number of one write.
-    final class Place {
+    final class SequenceNumber {
         private final Series series;
         private final long number;
 
-        private Place(Series series) {
+        private SequenceNumber(Series series) {
             this.series = series;
             number = ++series.lastNumber;
             series.open.put(number, core.timers.nanos());
@@ -63,10 +63,10 @@ final class WriteSeries {
         /// An attempt has ended, and may have left a result with so many bytes.
         void used(NodeConnection connection, long replyBytes) {
             if (core.connections.isOpen(connection)) {
-                Debt debt = debts.computeIfAbsent(connection, Debt::new);
-                debt.highest.merge(series, number, Math::max);
-                debt.bytes += ROW_BYTES + replyBytes;
-                debt.plan(DELAY_NANOS);
+                PendingAcks acks = pending.computeIfAbsent(connection, PendingAcks::new);
+                acks.highest.merge(series, number, Math::max);
+                acks.bytes += ROW_BYTES + replyBytes;
+                acks.plan(DELAY_NANOS);
             }
         }
 
@@ -77,7 +77,7 @@ final class WriteSeries {
     }
 
     /// The results that one connection has not acknowledged.
-    private final class Debt {
+    private final class PendingAcks {
         final NodeConnection connection;
         final Map<Series, Long> highest = new LinkedHashMap<>();
 
@@ -89,7 +89,7 @@ final class WriteSeries {
         int inFlight;
         ClientTimers.Timer timer = ClientTimers.Timer.NONE;
 
-        Debt(NodeConnection connection) {
+        PendingAcks(NodeConnection connection) {
             this.connection = connection;
         }
 
@@ -106,7 +106,7 @@ final class WriteSeries {
 
         void send() {
             timer = ClientTimers.Timer.NONE;
-            debts.keySet().removeIf(one -> !core.connections.isOpen(one));
+            pending.keySet().removeIf(one -> !core.connections.isOpen(one));
             if (!core.connections.isOpen(connection)) {
                 return;
             }
@@ -123,12 +123,12 @@ final class WriteSeries {
                 }
             }
             if (inFlight == 0) {
-                planRest();
+                planRetry();
             }
         }
 
-        /// What an open write or a failure has left is tried again.
-        void planRest() {
+        /// Retries acknowledgements that failed or were incomplete.
+        void planRetry() {
             if (bytes >= BYTES_MIN) {
                 plan(DELAY_NANOS);
             } else if (!core.isClosed()
@@ -140,26 +140,27 @@ final class WriteSeries {
         }
     }
 
-    private record Sent(Debt debt, Series series, long upTo) implements NodeConnection.Attempt {
+    private record Sent(PendingAcks acks, Series series, long upTo)
+            implements NodeConnection.Attempt {
         @Override
         public void replied(RespValue reply) {
             if (!(reply instanceof RespValue.Failure failure)
                     || !RetriedCall.RETRIED.contains(failure.code())) {
-                debt.sent.put(series, upTo);
-                if (upTo >= debt.highest.getOrDefault(series, 0L)) {
-                    debt.highest.remove(series);
-                    debt.sent.remove(series);
-                    debt.owed.remove(series);
+                acks.sent.put(series, upTo);
+                if (upTo >= acks.highest.getOrDefault(series, 0L)) {
+                    acks.highest.remove(series);
+                    acks.sent.remove(series);
+                    acks.owed.remove(series);
                 }
             }
-            if (--debt.inFlight == 0) {
-                debt.planRest();
+            if (--acks.inFlight == 0) {
+                acks.planRetry();
             }
         }
 
         @Override
         public void broke(String cause) {
-            debt.inFlight--;
+            acks.inFlight--;
         }
     }
 
@@ -168,7 +169,7 @@ final class WriteSeries {
     }
 
     /// Numbers a write.
-    Place next() {
+    SequenceNumber next() {
         Series series = current;
         if (series == null
                 || (!series.open.isEmpty()
@@ -176,21 +177,22 @@ final class WriteSeries {
                                 > DELAY_NANOS)) {
             series = new Series(core.newId());
             current = series;
-            debts.keySet().removeIf(one -> !core.connections.isOpen(one));
+            pending.keySet().removeIf(one -> !core.connections.isOpen(one));
         }
-        return new Place(series);
+        return new SequenceNumber(series);
     }
 
-    /// Acknowledges what is worth it now: a node has refused a write, or the client closes.
-    void hurry() {
-        debts.values().forEach(debt -> debt.plan(0));
+    /// Sends the pending acknowledgements at once, because a node has refused a write or the client
+    /// closes.
+    void flushAcks() {
+        pending.values().forEach(acks -> acks.plan(0));
     }
 
     /// Whether an acknowledgement is under way, or about to be sent.
     boolean isBusy() {
-        return debts.values().stream()
-                .anyMatch(debt ->
-                        core.connections.isOpen(debt.connection)
-                                && (debt.inFlight > 0 || debt.bytes >= BYTES_MIN));
+        return pending.values().stream()
+                .anyMatch(acks ->
+                        core.connections.isOpen(acks.connection)
+                                && (acks.inFlight > 0 || acks.bytes >= BYTES_MIN));
     }
 }

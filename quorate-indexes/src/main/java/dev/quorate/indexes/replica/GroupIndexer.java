@@ -140,7 +140,7 @@ final class GroupIndexer {
         wake();
     }
 
-    /// Whether it has not reached the last rows that it has got.
+    /// Whether indexing lags.
     synchronized boolean isBusy() {
         return progress.isBehind();
     }
@@ -359,7 +359,7 @@ final class GroupIndexer {
             return -1;
         }
         if (due == Repair.COMPARE) {
-            index.doubtAll();
+            index.recheckAll();
         }
         // the reserve is for deleting data
         boolean isPaused = current != null && isDiskLow.getAsBoolean();

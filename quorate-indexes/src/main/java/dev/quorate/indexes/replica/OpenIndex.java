@@ -159,7 +159,7 @@ final class OpenIndex implements AutoCloseable {
     }
 
     /// Compares all indexes with their rows again.
-    void doubtAll() {
+    void recheckAll() {
         progress.clear();
     }
 

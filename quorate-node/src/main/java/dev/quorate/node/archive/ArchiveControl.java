@@ -42,7 +42,7 @@ final class ArchiveControl {
     /// More gaps are joined, so that they fit into a setting.
     private static final int GAPS_MAX = 16;
 
-    private static final int PATIENCE_FACTOR_MAX = 150;
+    private static final int TAKEOVER_FACTOR_MAX = 150;
 
     /// After this many takeover times without a segment, a writer lets other nodes try. That is
     /// longer than it waits for a replica.
@@ -113,7 +113,7 @@ final class ArchiveControl {
         /// Another node has written the segment first.
         record Superseded() implements Input {}
 
-        record Heard(ArchiveHeartbeat heartbeat) implements Input {}
+        record HeartbeatRead(ArchiveHeartbeat heartbeat) implements Input {}
 
         /// The end of a check.
         ///
@@ -134,7 +134,7 @@ final class ArchiveControl {
         /// Reads the head.
         ///
         /// @param offers whether to mark the directory as this archive's
-        record Look(long knownMicros, boolean offers) implements Effect {}
+        record ReadHead(long knownMicros, boolean offers) implements Effect {}
 
         /// Reads changes from now on with a new follower.
         ///
@@ -154,7 +154,7 @@ final class ArchiveControl {
         record SendHeartbeat(ArchiveSegment.Header head) implements Effect {}
 
         /// Reads the heartbeat.
-        record Listen() implements Effect {}
+        record ReadHeartbeat() implements Effect {}
 
         /// Begins a check in the background, unless one runs. Its result follows a later sleep.
         record Survey(long headMicros, List<Object> inputs) implements Effect {}
@@ -276,7 +276,7 @@ final class ArchiveControl {
                 lookAtNanos = facts.nanos() + timing.restNanos(facts.rank());
                 yield standBy(patienceNanos(facts));
             }
-            case Input.Heard(ArchiveHeartbeat heartbeat) -> heard(heartbeat, facts);
+            case Input.HeartbeatRead(ArchiveHeartbeat heartbeat) -> heard(heartbeat, facts);
             case Input.Found(ArchiveSegment.Header found) -> found(found, facts);
             case Input.Read read -> read(read, facts);
             case Input.Unanswered(String cause) -> {
@@ -322,7 +322,7 @@ final class ArchiveControl {
     }
 
     private Effect look() {
-        return new Effect.Look(head == null ? 0 : head.afterMicros(), isResponsible);
+        return new Effect.ReadHead(head == null ? 0 : head.afterMicros(), isResponsible);
     }
 
     private List<Effect> standBy(long nanos) {
@@ -333,7 +333,7 @@ final class ArchiveControl {
     /// Nodes wait for different times, so that few of them read the changes at once.
     private long patienceNanos(Facts facts) {
         return timing.takeover().toNanos()
-                * Math.min(1 + facts.rank() * facts.rank(), PATIENCE_FACTOR_MAX);
+                * Math.min(1 + facts.rank() * facts.rank(), TAKEOVER_FACTOR_MAX);
     }
 
     private List<Effect> woken(Facts facts) {
@@ -350,7 +350,7 @@ final class ArchiveControl {
                         && !isResponsible
                         && facts.nanos() - lookAtNanos < 0
                         && facts.handOver() == null;
-        return List.of(listens ? new Effect.Listen() : look());
+        return List.of(listens ? new Effect.ReadHeartbeat() : look());
     }
 
     private Effect nextRound() {
@@ -474,7 +474,8 @@ final class ArchiveControl {
             now.completeMicros = round.untilMicros();
             progressNanos = facts.nanos();
             return List.of(
-                    new Effect.SendHeartbeat(Objects.requireNonNull(head)), new Effect.Listen());
+                    new Effect.SendHeartbeat(Objects.requireNonNull(head)),
+                    new Effect.ReadHeartbeat());
         }
         ArchiveSegment.Header header = header(now, read, facts);
         ArchiveSegment segment =

@@ -172,7 +172,7 @@ public final class ArchiveDriver implements AutoCloseable {
 
     private ArchiveControl.Input execute(ArchiveControl.Effect effect) throws IOException {
         switch (effect) {
-            case ArchiveControl.Effect.Look look -> {
+            case ArchiveControl.Effect.ReadHead look -> {
                 return look(look);
             }
             case ArchiveControl.Effect.ReadRound(long archivedMicros) -> {
@@ -181,8 +181,8 @@ public final class ArchiveDriver implements AutoCloseable {
             case ArchiveControl.Effect.Store store -> {
                 return store(store);
             }
-            case ArchiveControl.Effect.Listen _ -> {
-                return new ArchiveControl.Input.Heard(host.groups().heartbeat(host.self()));
+            case ArchiveControl.Effect.ReadHeartbeat _ -> {
+                return new ArchiveControl.Input.HeartbeatRead(host.groups().heartbeat(host.self()));
             }
             case ArchiveControl.Effect.Sleep(long nanos) -> {
                 sleep(nanos);
@@ -219,7 +219,7 @@ public final class ArchiveDriver implements AutoCloseable {
         return host.open(plan.target());
     }
 
-    private ArchiveControl.Input look(ArchiveControl.Effect.Look look) throws IOException {
+    private ArchiveControl.Input look(ArchiveControl.Effect.ReadHead look) throws IOException {
         SegmentFolder segments = catalog().segments();
         if (look.offers() || creates) {
             segments.offer(plan.id(), creates);

@@ -396,7 +396,8 @@ public final class SegmentReader {
                 throw new Missing(
                         "the backup "
                                 + backup.id()
-                                + " is of another history than the changes beside it",
+                                + " was written by another cluster than the changes beside it, or"
+                                + " before a rollback",
                         Missing.Kind.UNRELATED,
                         "");
             }

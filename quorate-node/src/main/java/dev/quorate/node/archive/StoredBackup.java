@@ -132,7 +132,7 @@ public record StoredBackup(ObjectStore files, Keyring keys) {
         return verified(_ -> {});
     }
 
-    /// The same.
+    /// Reads and verifies the whole backup, and reports its progress.
     ///
     /// @param progress receives the size of each file
     public Content verified(LongConsumer progress) throws IOException {

@@ -145,7 +145,7 @@ public final class RunningQuery implements AutoCloseable {
         return open(level, untilNanos, first, /* mayDivide= */ true);
     }
 
-    /// The same.
+    /// Opens the views, with or without dividing the work.
     ///
     /// @param mayDivide whether several replicas may read one group, each at its own time
     public CompletableFuture<Scattered> open(

@@ -66,7 +66,7 @@ final class Fleet implements AutoCloseable {
         this(directory, NODES, founder, options);
     }
 
-    /// The same for another number of nodes.
+    /// Has a released program create a cluster with any number of nodes.
     Fleet(Path directory, int count, ReleasedProgram founder, String... options)
             throws IOException {
         List<String> command = new ArrayList<>(List.of("init", "--dir", directory.toString()));

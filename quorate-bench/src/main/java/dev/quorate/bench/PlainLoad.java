@@ -28,7 +28,7 @@ enum PlainLoad {
             "local n = redis.call('incr', KEYS[1]) if n == 1 then redis.call('pexpire', KEYS[1],"
                     + " ARGV[1]) end return n";
 
-    /// The same after 40 kB of functions that it does not call.
+    /// The rate limiter, after 40 kB of functions that it does not call.
     static final String LONG_SCRIPT =
             ("local function unused(n) "
                                     + "n = n + redis.call('incr', KEYS[1]) ".repeat(28)

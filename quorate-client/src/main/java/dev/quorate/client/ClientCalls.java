@@ -45,7 +45,7 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
         return new ClientCalls(driver, codecs, other);
     }
 
-    /// The same for a service, whose commands may have untyped parts.
+    /// These calls for a service, whose commands may have untyped parts.
     ClientCalls forService() {
         return new ClientCalls(
                 driver,

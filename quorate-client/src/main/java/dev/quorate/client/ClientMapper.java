@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One version of Jackson with some modules, configured with the mapping of the nodes. Thread-safe.
 interface ClientMapper extends MappedClass.Source {
-    /// The same with further modules from [#foundModules].
+    /// This mapper with further modules from [#foundModules].
     ClientMapper with(List<Object> modules);
 
     /// The modules on the class path that this mapper does not have.

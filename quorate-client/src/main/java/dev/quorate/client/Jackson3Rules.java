@@ -62,7 +62,8 @@ final class Jackson3Rules extends JacksonAnnotationIntrospector {
                     "JsonTypeResolver",
                     "JsonValueInstantiator");
 
-    /// Those that the versions name differently. Kotlin's module names the ones with a suffix.
+    /// The accessors that the versions name differently. Kotlin's module names the ones with a
+    /// suffix.
     private static final Pattern ACCESSOR = Pattern.compile("(get|set|is)(\\p{Lu}\\p{Lu}[^-]*)");
 
     /// The mapper without the rule for fields; null in that mapper.

@@ -91,7 +91,8 @@ public record SavedMetadata(
         };
     }
 
-    /// The same for data of a later moment: skips the numbers that may have been issued until then.
+    /// This metadata for data of a later moment: skips the numbers that may have been issued until
+    /// then.
     public SavedMetadata skippingNumbers() {
         long highest = sequences.values().stream().reduce(floors.allSequences(), Math::max);
         return new SavedMetadata(

@@ -13,7 +13,7 @@ public final class GroupChecker {
     /// Shortest pause before a scan that replaces a comparison of results.
     private static final long DOUBT_PAUSE_NANOS = 5_000_000_000L;
 
-    /// That pause is also this many times as long as the last scan.
+    /// The pause before a scan is also at least this many times as long as the last scan.
     private static final int DOUBT_PAUSE_FACTOR = 20;
 
     private final LedGroup group;

@@ -19,8 +19,8 @@ final class HeldDescriptor {
     /// A lease ends this long before its grant.
     private static final long MARGIN_NANOS = 10 * SECOND_NANOS;
 
-    /// The same for a later version while the grant is being drained. The grant can be renewed only
-    /// when the drained leases have ended, so the others must outlast them.
+    /// The margin for a later version while the grant is being drained. The grant can be renewed
+    /// only when the drained leases have ended, so the others must outlast them.
     private static final long LATER_MARGIN_NANOS = 5 * SECOND_NANOS;
 
     private static final long RENEW_BEFORE_NANOS = 20 * SECOND_NANOS;

@@ -33,7 +33,7 @@ final class PendingCall {
     /// The end of the caller's limit.
     final long untilNanos;
 
-    /// The same for replies of group 0 to a call that waits for other clients: its limit may be
+    /// The deadline for replies of group 0 to a call that waits for other clients: its limit may be
     /// zero.
     final long replyUntilNanos;
 

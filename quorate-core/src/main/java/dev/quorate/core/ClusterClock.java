@@ -18,7 +18,7 @@ public record ClusterClock(Moment step, long correctionMicros, long doubtMicros)
         return now.wallMicros() + correctionMicros - jumpMicros(step, now);
     }
 
-    /// The same by the later clock, where the nodes are evenly divided.
+    /// The cluster's time by the later clock, where the nodes are evenly divided.
     public long latestMicros(Moment now) {
         return micros(now) + doubtMicros;
     }

@@ -41,7 +41,7 @@ public record Claim(
                 : "";
     }
 
-    /// The same with the labels of the member that it replaces, such as its zone. Its role is its
+    /// This claim with the labels of the member that it replaces, such as its zone. Its role is its
     /// own, and it is not drained.
     Claim succeeding(NodeInfo member) {
         SortedMap<String, String> all = new TreeMap<>(member.labels());

@@ -47,7 +47,7 @@ public final class Gathering {
         /// The nodes of a group's replicas, the preferred one first.
         List<NodeId> replicas(GroupId group);
 
-        /// Those of them among which the group's vShards are first divided, each as often as it has
+        /// The replicas among which the group's vShards are first divided, each as often as it has
         /// threads (rule G11). Empty to ask the preferred one for all.
         default List<NodeId> readers(GroupId group) {
             return List.of();

@@ -368,7 +368,7 @@ final class OpenMachine {
         return !shards.isReadable(sharded.vshardsOfQuery(own), query::isFirstOwner);
     }
 
-    /// Those of these vShards that the group may read now (rule Q1).
+    /// The subset of these vShards that the group may read now (rule Q1).
     VShardSet readable(VShardSet vshards, Query query) {
         BitSet mask = new BitSet();
         for (VShardId vshard : vshards.toList()) {

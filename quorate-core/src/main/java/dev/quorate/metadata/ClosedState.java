@@ -29,7 +29,7 @@ public sealed interface ClosedState permits StandbyState, HandOverState {
         return stored == null ? null : decode(stored.content(), stored.changedIndex());
     }
 
-    /// The same for its content.
+    /// Decodes the content of the registry's value.
     ///
     /// @param index of the entry that stores it
     static @Nullable ClosedState decode(Bytes content, long index) {

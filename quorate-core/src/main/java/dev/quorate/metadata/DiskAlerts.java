@@ -62,8 +62,8 @@ public record DiskAlerts(MetadataView view) {
         return refusal(group, isLinked, node -> of(node) != null);
     }
 
-    /// The same, for a caller that knows more than the alerts. Data may grow while the voters that
-    /// run and have room are a majority.
+    /// Why the data of a group may not grow, for a caller that knows more than the alerts. Data may
+    /// grow while the voters that run and have room are a majority.
     public @Nullable String refusal(
             GroupId group, Predicate<NodeId> isLinked, Predicate<NodeId> isFull) {
         GroupInfo info = view.routing().group(group);

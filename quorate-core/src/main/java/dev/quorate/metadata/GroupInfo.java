@@ -256,7 +256,7 @@ public record GroupInfo(
         return distinct(group, members, MEMBERS_MAX);
     }
 
-    /// The same with another maximum length.
+    /// Checks and copies a member list, with another maximum length.
     static List<Member> distinct(GroupId group, List<Member> members, int most) {
         if (members.size() > most) {
             throw new IllegalArgumentException(

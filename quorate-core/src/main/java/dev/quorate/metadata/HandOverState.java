@@ -44,7 +44,7 @@ public record HandOverState(Stage stage, long epoch, long closedMicros, String s
         return new HandOverState(Stage.FENCING, 0, 0, standby);
     }
 
-    /// The same at another stage.
+    /// This state at another stage.
     public HandOverState at(Stage next) {
         return new HandOverState(next, epoch, closedMicros, standby);
     }

@@ -168,27 +168,27 @@ public record StandbyState(
                 new Loader(node, loader.attempt + 1, nowMicros, loader.problem, loader.isStopped));
     }
 
-    /// The same at another stage.
+    /// This state at another stage.
     public StandbyState at(Stage next) {
         return new StandbyState(number, next, source, base, progress, loader);
     }
 
-    /// The same with another base.
+    /// This state with another base.
     public StandbyState with(Base next) {
         return new StandbyState(number, stage, source, next, progress, loader);
     }
 
-    /// The same with another progress.
+    /// This state with another progress.
     public StandbyState with(Progress next) {
         return new StandbyState(number, stage, source, base, next, loader);
     }
 
-    /// The same with another loader.
+    /// This state with another loader.
     public StandbyState with(Loader next) {
         return new StandbyState(number, stage, source, base, progress, next);
     }
 
-    /// The same without a problem.
+    /// This state without a problem.
     public StandbyState working() {
         return with(loader.reporting("", /* stops= */ false));
     }

@@ -57,7 +57,7 @@ public final class Placement {
         return next(view, silence, ClusterLoad.UNKNOWN, options);
     }
 
-    /// The same with the cluster's load, which decides on leaders only.
+    /// The steps to propose, with the cluster's load, which decides on leaders only.
     public static List<PlacementStep> next(
             MetadataView view, SilentNodes silence, ClusterLoad load, PlacementOptions options) {
         NodeInventory inventory = new NodeInventory(view, silence);

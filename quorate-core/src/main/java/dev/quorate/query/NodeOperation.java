@@ -10,7 +10,7 @@ public non-sealed interface NodeOperation<Q, P> extends QueryFunction<Q, P> {
     /// Runs on a query thread. After lost messages it may run again.
     P run(Q request, Budget budget);
 
-    /// The same for an operation that depends on the calling node, which the link identifies.
+    /// Like [#run], for an operation that depends on the calling node, which the link identifies.
     ///
     /// @hidden
     default P runFor(NodeId caller, Q request, Budget budget) {

@@ -81,7 +81,7 @@ final class Replica {
         return config;
     }
 
-    /// Those of the configuration, for the group's present share of the work.
+    /// The limits of the configuration, for the group's present share of the work.
     RaftConfig.Limits limits() {
         return limits;
     }

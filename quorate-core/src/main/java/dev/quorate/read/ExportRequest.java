@@ -21,7 +21,7 @@ public sealed interface ExportRequest {
     /// First byte of the store's rows that hold a key.
     byte KEY_ROW = 1;
 
-    /// The same for an entity.
+    /// First byte of the store's rows that hold an entity.
     byte ENTITY_ROW = 6;
 
     /// An export that is not read for so long is closed, because its backup has stopped.

@@ -34,7 +34,7 @@ public final class WorkingKey {
         this(service, key, reply, UserCode.UNREPORTED);
     }
 
-    /// The same, and reports a [SharedMutableObject] that commands leave in the copy.
+    /// Creates the copy, and reports a [SharedMutableObject] that commands leave in it.
     public WorkingKey(Service<?, ?, ?> service, String key, Bytes reply, UserCode code) {
         this.code = code;
         this.service = service;

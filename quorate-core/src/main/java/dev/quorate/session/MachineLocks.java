@@ -114,7 +114,7 @@ public final class MachineLocks {
         return null;
     }
 
-    /// The same for a step of a move.
+    /// Why a step of a move must wait; null if it is applied now.
     @Nullable EntryResult admit(ShardChange change) {
         written(SlotSet.ofVShards(List.of(change.vshard())));
         return table.isEmpty() ? null : TransactionRules.holdsBack(table, shards, change);

@@ -35,7 +35,7 @@ class RaftMembershipTest {
         return leader;
     }
 
-    /// The same with N4 caught up for long enough to become a voter.
+    /// A leader with N4 caught up for long enough to become a voter.
     private static RaftDriver withPromotable() {
         RaftDriver leader = withLearner();
         for (int i = 0; i < Progress.CAUGHT_UP_BEATS + 1; i++) {

@@ -71,7 +71,7 @@ public final class EntityTester<S> {
         return of(type, Entities.of(type));
     }
 
-    /// The same with further types, to which it sends messages.
+    /// Creates a tester with further types, to which the tested type sends messages.
     ///
     /// @param all includes `type`
     public static <S> EntityTester<S> of(Entity<S> type, Entities all) {

@@ -74,8 +74,8 @@ public final class EntityTable<V> implements DeclaredTable {
         return computed(column, Object.class, function);
     }
 
-    /// The same for a function that returns a time or an enum constant, so that filters can check
-    /// their constants against its class.
+    /// Adds a computed column for a function that returns a time or an enum constant, so that
+    /// filters can check their constants against its class.
     @SuppressWarnings("unchecked") // the table has values of V
     public <T> EntityTable<V> computed(
             Column column,
@@ -115,7 +115,7 @@ public final class EntityTable<V> implements DeclaredTable {
         return definition.table();
     }
 
-    /// The same with the stored values in the column [#RECORD], for [#recordOf].
+    /// The table with the stored values in the column [#RECORD], for [#recordOf].
     public Table tableWithRecords() {
         return definition.tableWithRecords();
     }

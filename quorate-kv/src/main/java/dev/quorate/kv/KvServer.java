@@ -34,7 +34,7 @@ public final class KvServer implements AutoCloseable {
         return start(cluster, requested, RemoteCalls.of(cluster));
     }
 
-    /// The same with the given calls for the commands `Q.*`.
+    /// Starts the listeners, with the given calls for the commands `Q.*`.
     public static KvServer start(
             Cluster cluster, ListenerOptions requested, @Nullable RemoteCalls remote)
             throws IOException {

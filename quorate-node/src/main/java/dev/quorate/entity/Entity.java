@@ -51,7 +51,7 @@ public final class Entity<S> {
         return of(name, (Class<S>) EntityFormats.classOf(initial), initial, modules);
     }
 
-    /// The same with the class of the values, such as a sealed interface.
+    /// Defines a type, with the class of the values, such as a sealed interface.
     public static <S> Entity<S> of(String name, Class<S> valueType, S initial, Module... modules) {
         EntityFormats formats =
                 modules.length == 0 ? EntityFormats.STANDARD : new EntityFormats(List.of(modules));

@@ -34,7 +34,7 @@ public final class EntityException extends RuntimeException implements CallFailu
         this(kind, sentence, null);
     }
 
-    /// The same with an exception of this JVM.
+    /// Creates the exception with a cause from this JVM.
     public EntityException(Kind kind, String sentence, @Nullable Throwable cause) {
         super(sentence, cause);
         this.kind = kind;

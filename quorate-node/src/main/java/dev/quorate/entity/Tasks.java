@@ -68,12 +68,13 @@ public final class Tasks {
         return on(type, handler.concurrency(), handler);
     }
 
-    /// The same with the number that run at once on each node.
+    /// Handles a class of tasks, with the number that run at once on each node.
     public <T> Tasks on(Class<T> type, int concurrency, TaskHandler<? super T> handler) {
         return on(type, concurrency, handler.timeout(), handler);
     }
 
-    /// The same with the time after which an attempt is interrupted.
+    /// Handles a class of tasks, with their concurrency and the time after which an attempt is
+    /// interrupted.
     public <T> Tasks on(
             Class<T> type, int concurrency, Duration timeout, TaskHandler<? super T> handler) {
         if (concurrency < 1

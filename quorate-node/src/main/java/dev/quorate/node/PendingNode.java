@@ -78,7 +78,7 @@ public final class PendingNode implements AutoCloseable {
         return await(Duration.ofNanos(Long.MAX_VALUE));
     }
 
-    /// The same with a limit. The start continues after it, until [#close].
+    /// Waits until the node is ready, with a limit. The start continues after it, until [#close].
     ///
     /// @throws StartRefused also if the limit has passed; the message states for whom the node
     ///   waits

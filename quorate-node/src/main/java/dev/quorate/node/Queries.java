@@ -465,7 +465,7 @@ public final class Queries {
         return job("job", body);
     }
 
-    /// The same with a name for `quorate queries`.
+    /// Runs a job with a name for `quorate queries`.
     public <R> R job(String name, Function<Job, R> body) {
         return restarting(
                 name,

@@ -48,7 +48,7 @@ public final class QuorateBuilder {
         return founders(List.of(addresses));
     }
 
-    /// The same with a list.
+    /// Sets `cluster.founders` with a list.
     public QuorateBuilder founders(List<String> addresses) {
         return setting(SettingKey.CLUSTER_FOUNDERS.key(), String.join(",", addresses));
     }

@@ -60,7 +60,7 @@ public interface Scheduler {
         spawn(operation);
     }
 
-    /// The same; operations of different callers take turns at the CPUs.
+    /// Spawns an application's code; operations of different callers take turns at the CPUs.
     ///
     /// @hidden
     default void spawnPreemptible(long caller, Runnable operation) {

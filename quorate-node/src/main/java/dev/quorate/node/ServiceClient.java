@@ -172,7 +172,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
         return readEach(node.queries().within(limit), query);
     }
 
-    /// The same with other options, such as a read level.
+    /// Queries the service once per group, with other options, such as a read level.
     public List<A> readEach(Queries queries, Q query) {
         return OpenSnapshot.ofGroups(service, gather(queries, SnapshotQuery.Scope.GROUP, query));
     }
@@ -182,7 +182,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
         return readEachKey(node.queries().within(limit), query);
     }
 
-    /// The same with other options, such as a read level.
+    /// Queries every key once, with other options, such as a read level.
     public SortedMap<String, A> readEachKey(Queries queries, Q query) {
         return OpenSnapshot.ofKeys(service, gather(queries, SnapshotQuery.Scope.EACH_KEY, query));
     }

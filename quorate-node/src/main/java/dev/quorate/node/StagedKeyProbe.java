@@ -17,7 +17,7 @@ import java.util.TreeMap;
 record StagedKeyProbe(PeerBook peers, Queries queries) implements NodeOperation<Bytes, Long> {
     private static final Duration REPLY = Duration.ofSeconds(2);
 
-    /// Those of some nodes that reply in time, and have the key.
+    /// The nodes among these that reply in time, and have the key.
     Set<NodeId> storing(List<NodeId> nodes, Bytes key) {
         Map<NodeId, Long> replies = new TreeMap<>(queries.within(REPLY).callEach(nodes, this, key));
         replies.values().removeIf(reply -> reply == 0);

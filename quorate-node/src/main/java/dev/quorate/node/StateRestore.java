@@ -115,7 +115,7 @@ public final class StateRestore {
         return shards(number, LOADING);
     }
 
-    /// The same for another attempt.
+    /// The vShards of a restore, for another attempt.
     ///
     /// @hidden
     public ClosedShards shards(long number, long attempt) {

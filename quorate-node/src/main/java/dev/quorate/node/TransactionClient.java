@@ -156,7 +156,8 @@ public final class TransactionClient {
         return snapshot(Duration.ZERO, body);
     }
 
-    /// The same, but accepts this node's previous snapshot if that can answer the body's queries.
+    /// Reads all groups at one moment, but accepts this node's previous snapshot if that can answer
+    /// the body's queries.
     ///
     /// @param ageMax how long before this call its moment may be; at most a minute
     public <R extends @Nullable Object> R snapshot(

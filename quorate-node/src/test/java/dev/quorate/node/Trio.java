@@ -57,12 +57,12 @@ public final class Trio implements AutoCloseable {
         this(directory, freeAddresses(3), i -> settings);
     }
 
-    /// The same with another number of nodes.
+    /// Founds a cluster with another number of nodes.
     static Trio ofSize(int size, Path directory, Map<String, String> settings) throws IOException {
         return new Trio(directory, freeAddresses(size), i -> settings);
     }
 
-    /// The same with nodes that are called at these addresses.
+    /// Founds a cluster with nodes that are called at these addresses.
     Trio(Path directory, List<String> addresses, IntFunction<Map<String, String>> settings)
             throws IOException {
         this.directory = directory;

@@ -16,12 +16,12 @@ public interface Scannable {
     /// @param budget check it every few thousand rows
     Cursor scan(Table table, VShardSet vshards, Budget budget);
 
-    /// The same, but it may leave out the rows that a filter does not need.
+    /// Lists rows, and may leave out those that a filter does not need.
     default Cursor scan(Table table, VShardSet vshards, ScanFilter filter, Budget budget) {
         return scan(table, vshards, budget);
     }
 
-    /// The same for an engine with indexes, which may also leave out the rows outside these ranges.
+    /// Lists rows. An engine with indexes may also leave out the rows outside these ranges.
     default Cursor scan(
             Table table,
             VShardSet vshards,
@@ -31,7 +31,7 @@ public interface Scannable {
         return scan(table, vshards, filter, budget);
     }
 
-    /// The same for an engine whose indexes have an order.
+    /// Lists rows for an engine whose indexes have an order.
     ///
     /// @hidden
     default Cursor scan(

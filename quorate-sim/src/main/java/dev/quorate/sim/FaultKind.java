@@ -79,10 +79,11 @@ public enum FaultKind {
     /// with each repetition of that kind of step, so that rare steps are hit about as often as
     /// common ones.
     CRASH_AT_STEP(0.005),
-    /// The same for a state machine that is flushed and reopened, and so loses what it has in
-    /// memory.
+    /// Like [#CRASH_AT_STEP], for a state machine that is flushed and reopened, and so loses what
+    /// it has in memory.
     REOPEN_AT_STEP(0.05),
-    /// The same for a message that is held back, often until a later one of its kind is sent.
+    /// Like [#CRASH_AT_STEP], for a message that is held back, often until a later one of its kind
+    /// is sent.
     HELD_MESSAGE(0.1),
     /// Chance, per storm, that all processes pause for seconds or minutes, while work is under way.
     STALL(0.4),

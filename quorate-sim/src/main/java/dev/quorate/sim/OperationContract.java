@@ -38,8 +38,8 @@ public final class OperationContract {
         check(operation, view, request, Objects::deepEquals);
     }
 
-    /// The same with a comparison for results that may differ, such as sums of floating-point
-    /// numbers or lists without an order.
+    /// Checks the operation with a comparison for results that may differ, such as sums of
+    /// floating-point numbers or lists without an order.
     public static <V, Q, P> void check(
             GatherOperation<V, Q, P> operation, V view, Q request, BiPredicate<P, P> isEqual) {
         Q decoded = operation.requests().decode(operation.requests().encode(request));

@@ -85,8 +85,8 @@ public enum Scenario {
                     draw, SimConfig.drawn(draw.random), Faults.badClocks(draw.random), 10);
         }
     },
-    /// The same with monotonic clocks of any speed. Only reads by lease may be stale then (rule
-    /// R11).
+    /// Like [#CLOCKS], with monotonic clocks of any speed. Only reads by lease may be stale then
+    /// (rule R11).
     WILD_CLOCKS {
         @Override
         Simulation play(Draw draw) {
@@ -215,7 +215,8 @@ public enum Scenario {
             return ServiceRun.ofBank(label(), draw);
         }
     },
-    /// The same beside services whose commands and timers throw, or whose timers never advance.
+    /// Like [#SERVICE_TRANSACTIONS], beside services whose commands and timers throw, or whose
+    /// timers never advance.
     ///
     /// The other services must continue, replicas must stay equal, and the logs must stop growing.
     SERVICE_FAILURES {

@@ -81,7 +81,7 @@ public final class SimMain {
         main(arguments, List.of());
     }
 
-    /// The same with further scenarios.
+    /// Runs the simulator with further scenarios.
     public static void main(String[] arguments, List<? extends ApplicationScenario> further) {
         PrintWriter out =
                 new PrintWriter(

@@ -71,7 +71,7 @@ public final class Simulation {
         this(scenario, seed, config, World.NEW_BUILD);
     }
 
-    /// The same with nodes that support only the cluster versions up to `build`.
+    /// Creates the founders, with nodes that support only the cluster versions up to `build`.
     public Simulation(String scenario, long seed, SimConfig config, int build) {
         this(scenario, new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()), config, build);
     }

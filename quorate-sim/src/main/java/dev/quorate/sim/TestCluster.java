@@ -58,7 +58,7 @@ public final class TestCluster implements AutoCloseable {
         return start(directory, GROUPS, Map.of("journal.segment", "16MiB"), _ -> machines);
     }
 
-    /// The same with further options.
+    /// Founds or starts a cluster, with further options.
     ///
     /// @param settings for the `quorate.toml` of each new node
     /// @param machines gives the factory of node 1, 2 or 3
@@ -178,7 +178,7 @@ public final class TestCluster implements AutoCloseable {
         restart(number, Objects.requireNonNull(programs.get(checked(number))));
     }
 
-    /// The same with another version of the program.
+    /// Restarts a node with another version of the program.
     public void restart(int number, StateMachineFactory machines) {
         stop(number);
         launch(number, machines);

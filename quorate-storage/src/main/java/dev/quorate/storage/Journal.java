@@ -49,7 +49,7 @@ public final class Journal implements LogStore, AutoCloseable {
     private final SegmentTable segments;
     private final Map<GroupId, ReplicaLog> logs;
 
-    /// Those of them that were written to, for a quick lookup. None is ever removed.
+    /// The logs that were written to, for a quick lookup. None is ever removed.
     private final GroupTable<ReplicaLog> written = new GroupTable<>();
 
     private final List<StoredReplica> recovered;

@@ -35,7 +35,7 @@ public record ArchiveProgress(
                 problem);
     }
 
-    /// That of another node.
+    /// The progress as a node that does not write the archive reports it.
     static ArchiveProgress ofStandby(String problem) {
         return new ArchiveProgress("", "", 0, 0, problem);
     }

@@ -46,7 +46,7 @@ public final class ArchivedMoments {
         return in(directory, List.of(), _ -> {});
     }
 
-    /// The same for a directory without encryption.
+    /// The moments that can be restored, for a directory without encryption.
     public static List<Span> in(Path directory) throws IOException {
         return in(BackupCatalog.at(TargetAddress.of(directory)));
     }

@@ -58,7 +58,7 @@ final class LaterChanges implements AutoCloseable {
         return changes;
     }
 
-    /// The same for a backup that must have them.
+    /// Opens the changes for a backup that must have them.
     ///
     /// @throws BackupFailed if there are none
     static LaterChanges required(StoredBackup backup) throws IOException {

@@ -182,7 +182,7 @@ public final class StandbyJobs implements AutoCloseable {
         });
     }
 
-    /// The same for its cancellation.
+    /// Says what the cancellation of a hand-over does, and begins it.
     public String cancelHandOver(boolean forces, boolean acts) throws IOException {
         return refusing(() -> {
             if (acts) {

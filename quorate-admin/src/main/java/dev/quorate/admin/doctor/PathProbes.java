@@ -33,7 +33,7 @@ public record PathProbes(QuorateConfig.LinkSettings settings, InetSocketAddress 
         return probe(address, false);
     }
 
-    /// The same with round trips, losses and the path MTU.
+    /// Measures a port's round trips, losses and path MTU.
     public PortResult measure(String address) {
         return probe(address, true);
     }

@@ -64,12 +64,13 @@ public final class AdminAccess {
         this.isLocal = isLocal;
     }
 
-    /// The same, without exceptions for this machine: a proxy on it may pass on requests of others.
+    /// These rules without exceptions for this machine: a proxy on it may pass on requests of
+    /// others.
     public AdminAccess forOthers() {
         return new AdminAccess(token, users, (_, _) -> false, "", audit);
     }
 
-    /// The same for a listener whose configured address has this host.
+    /// These rules for a listener whose configured address has this host.
     AdminAccess named(String host) {
         return new AdminAccess(token, users, isLocal, host, audit);
     }

@@ -265,7 +265,7 @@ public final class Metrics {
 
     private Metrics() {}
 
-    /// Those of the node, of its program, and of the process.
+    /// The metrics of the node, of its program, and of the process.
     public static List<Metric> all(List<Metric> ofProgram) {
         return Stream.of(OF_NODE, ofProgram, ProcessMetrics.ALL).flatMap(List::stream).toList();
     }

@@ -78,7 +78,7 @@ final class AdminOptions {
         return nodes().stream().map(DebugBundle.Source::endpoint).toList();
     }
 
-    /// The same with the directories of the nodes, as far as they are on this machine.
+    /// The admin interfaces with the directories of the nodes, as far as they are on this machine.
     List<DebugBundle.Source> nodes() {
         Path home = directory;
         ClusterLocator.Node own = home == null ? null : ClusterLocator.node(home);
@@ -164,7 +164,7 @@ final class AdminOptions {
         return all(question, errors, new AdminClient());
     }
 
-    /// The same with a time limit for each answer.
+    /// Sends a request to all nodes, with a time limit for each answer.
     <T> List<T> all(Question<T> question, List<String> errors, Duration timeout) {
         return all(question, errors, new AdminClient(timeout));
     }

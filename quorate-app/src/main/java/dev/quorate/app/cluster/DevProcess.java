@@ -37,7 +37,7 @@ public final class DevProcess implements AutoCloseable {
         return start(JavaCommand.of("dev"), directory, limit, options);
     }
 
-    /// The same with the command `quorate dev` of another build.
+    /// Starts a cluster with the command `quorate dev` of another build.
     public static DevProcess start(
             List<String> program, Path directory, Duration limit, String... options)
             throws IOException {

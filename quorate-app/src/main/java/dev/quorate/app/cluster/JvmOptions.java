@@ -84,7 +84,8 @@ public final class JvmOptions {
         return options;
     }
 
-    /// Those that the environment does not set. Other JVMs than HotSpot's server JVM lack them.
+    /// The options that the environment does not set. Other JVMs than HotSpot's server JVM lack
+    /// them.
     private static List<String> jitOptions(String inherited) {
         String jvm = System.getProperty("java.vm.name", "");
         return JIT.stream()

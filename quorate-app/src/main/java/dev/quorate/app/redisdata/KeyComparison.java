@@ -24,7 +24,7 @@ final class KeyComparison {
 
     private KeyComparison() {}
 
-    /// Those of the keys, of one database, that differ on the server.
+    /// The keys of one database that differ on the server.
     static List<KeyProblem> differences(RetryingClient client, List<RdbKey> keys) {
         Map<Bytes, RdbKey> found =
                 KeyReader.read(

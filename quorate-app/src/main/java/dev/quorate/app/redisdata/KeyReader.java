@@ -50,13 +50,13 @@ final class KeyReader {
         return names;
     }
 
-    /// Those of the keys that exist. A value that cannot be read is [RdbValue.Unsupported].
+    /// Reads the keys that exist. A value that cannot be read is [RdbValue.Unsupported].
     static Map<Bytes, RdbKey> read(RetryingClient client, int database, List<Bytes> names) {
         List<Reply> types = together(client, database, "type", names);
         return read(client, database, names, types.stream().map(Replies::text).toList());
     }
 
-    /// The same for keys whose types are known.
+    /// Reads existing keys whose types are known.
     static Map<Bytes, RdbKey> read(
             RetryingClient client, int database, List<Bytes> names, List<String> types) {
         Map<Bytes, RdbKey> keys = new HashMap<>();

@@ -55,7 +55,7 @@ final class RetryingClient implements AutoCloseable {
         return askIn(0, ValueCommands.words(words));
     }
 
-    /// The same in a database.
+    /// The reply to a command in a database.
     Reply askIn(int database, List<Bytes> command) {
         return attempt(database, List.of(List.of(command))).getFirst().getFirst();
     }

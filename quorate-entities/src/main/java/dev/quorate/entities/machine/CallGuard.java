@@ -90,7 +90,7 @@ final class CallGuard {
         return frames == 0 ? 0 : descend(frames - 1) + 1;
     }
 
-    /// The same for a method without a result.
+    /// Like [#use], for a method without a result.
     void run(Runnable method) {
         var _ =
                 use(() -> {

@@ -30,7 +30,8 @@ final class DeliveryAttempts {
     /// After this time, a transaction begins no further message.
     private static final long LOCKED_NANOS = 100_000_000;
 
-    /// The same on a lane, where a body of more than a millisecond counts as slow.
+    /// The time for which a transaction begins further messages on a lane, where a body of more
+    /// than a millisecond counts as slow.
     private static final long EFFECT_NANOS = 600_000;
 
     private final OutboxPort port;

@@ -259,7 +259,7 @@ public final class EntityMachine extends RowMachine
                 Handlers.Place.REPLICA);
     }
 
-    /// The same on any rows.
+    /// Executes a read on any rows.
     ///
     /// @param freezer keeps these rows for a handler that is detached
     Bytes read(

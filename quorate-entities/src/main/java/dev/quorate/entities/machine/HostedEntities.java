@@ -111,7 +111,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         node.detached().threads = Runnable::run;
     }
 
-    /// The same with the real clock, by which the slices of lanes end.
+    /// Prepares a simulation with the real clock, by which the slices of lanes end.
     public void simulate(int effectPartBytes, Executor detachedCalls) {
         simulate(effectPartBytes, detachedCalls, System::nanoTime);
     }

@@ -71,7 +71,7 @@ final class Overlay {
         return effects.isEmpty() ? applied : rows.over(applied);
     }
 
-    /// The same for any time and thread, but only in some slots.
+    /// The rows after all effects, for any time and thread, but only in some slots.
     RowSource copyOver(RowSource applied, IntPredicate isUsed) {
         RowChanges copy = new RowChanges();
         for (Effect effect : effects.values()) {

@@ -109,7 +109,7 @@ record ComponentPath(List<Map<Class<?>, Method>> steps, Set<Class<?>> types, Set
                 : Stream.of(type);
     }
 
-    /// Those of a record, or the getters of a class such as Kotlin's.
+    /// The accessors of a record, or the getters of a class such as Kotlin's.
     private static Map<String, Method> accessorsOf(Class<?> type) {
         Map<String, Method> accessors = new TreeMap<>();
         if (type.isRecord()) {

@@ -22,7 +22,7 @@ final class IndexCheck implements StateScan {
     /// What a row counts for the rate limit, beside its bytes.
     private static final int ROW_COST = 256;
 
-    /// The same for the seeks of a page, which may be empty. Steps run between the group's writes,
+    /// The cost for the seeks of a page, which may be empty. Steps run between the group's writes,
     /// so all their work must count (rule X1).
     private static final int PAGE_COST = 2_048;
 

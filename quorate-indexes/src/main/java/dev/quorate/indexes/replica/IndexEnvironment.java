@@ -52,7 +52,7 @@ public interface IndexEnvironment {
     /// @param commitNanos between two commits
     /// @param changedMax a query that finds more changed keys does not use the index
     record Pace(int stepRows, int lagMarks, long lagNanos, long commitNanos, int changedMax) {
-        /// Those of a real node.
+        /// The pace of a real node.
         public static final Pace REAL =
                 new Pace(8_192, 256, 1_000_000_000L, 10_000_000_000L, 32_768);
     }

@@ -56,7 +56,7 @@ record StoredTable(TableDefinition table, FrozenRows frozen) {
         return frozen.rows().entityFrom(vshard, new EntityName(table.type().name(), key).encode());
     }
 
-    /// The same for a range of keys.
+    /// A page of entities for a range of keys.
     Page entities(int vshard, @Nullable Bytes after, KeyRange range, int rowsMax) {
         Bytes from = after == null ? range.from() : RowOrder.after(after);
         Bytes to = range.to();

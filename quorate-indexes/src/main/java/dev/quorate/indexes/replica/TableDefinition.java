@@ -127,7 +127,7 @@ public record TableDefinition(
                 "");
     }
 
-    /// The same with a column that a function computes from the stored value.
+    /// This definition with a column that a function computes from the stored value.
     public TableDefinition computed(Column column, Class<?> result, Function<Object, ?> function) {
         Class<?> type = MethodType.methodType(result).wrap().returnType();
         if (type != Object.class && !ColumnValues.fits(column.type(), type)) {
@@ -150,7 +150,7 @@ public record TableDefinition(
                 new Computation(column.name(), type, function, CodeIdentity.ofFunction(function)));
     }
 
-    /// The same with a further index.
+    /// This definition with a further index.
     public TableDefinition indexed(List<String> names) {
         List<Column> columns = names.stream().map(declared::column).toList();
         String fault = faultOfIndex(columns);
@@ -193,7 +193,7 @@ public record TableDefinition(
                 : "";
     }
 
-    /// The same for the type that a node hosts, which may have further handlers.
+    /// This definition for the type that a node hosts, which may have further handlers.
     ///
     /// @throws IllegalArgumentException if it hosts none, or one with other classes
     public TableDefinition in(Map<String, EntityType> hosted) {
@@ -220,7 +220,7 @@ public record TableDefinition(
         return declared.from(new DefinitionSource(this));
     }
 
-    /// The same with the stored values.
+    /// The table with the stored values.
     public Table tableWithRecords() {
         return withColumn(EntitySource.RECORD).from(new DefinitionSource(this));
     }

@@ -486,7 +486,7 @@ public final class SimEntities extends SimProgram {
         return callAny(one -> one.isUpgraded() || !needsUpgraded, operation);
     }
 
-    /// The same on a node that seems to lead the group of a key.
+    /// Runs a blocking operation on a node that seems to lead the group of a key.
     <R extends @Nullable Object> R callLeader(String key, Function<Running, R> operation) {
         return callAny(one -> leads(one, key), operation);
     }

@@ -49,7 +49,7 @@ public final class FullDisks extends PlainPortStore {
     private enum Story {
         /// All disks fill together, and a node restarts meanwhile.
         EQUAL,
-        /// The same while a node is down, for which the others keep their logs.
+        /// All disks fill together while a node is down, for which the others keep their logs.
         ONE_DOWN,
         /// One disk is full long before the others, and is enlarged later.
         ONE_SMALL,

@@ -50,7 +50,7 @@ public final class GreedyClients extends PlainPortStore {
         /// One command occupies the state machine of the modest writer's group.
         LONG_COMMAND,
 
-        /// The same, beginning between the locks and the commit of a modest transaction.
+        /// One long command begins between the locks and the commit of a modest transaction.
         LONG_COMMAND_BEFORE_COMMIT
     }
 

@@ -286,7 +286,7 @@ public final class QueryClients {
         }
     }
 
-    /// Those of the written vShards that one group owns.
+    /// The written vShards that one group owns.
     private VShardSet vshardsOfAnyGroup(StoreProcess process) {
         List<GroupId> owners = process.node.view().groupOfVShard();
         GroupId group = owners.get(random.pick(CommandMix.VSHARDS).value());

@@ -25,7 +25,7 @@ public final class RedisModel {
             "local v = redis.call('lpop', KEYS[1]) if v then redis.call('rpush', KEYS[2], v)"
                     + " redis.call('incr', KEYS[3]) end return v";
 
-    /// The same, and declares only the first key.
+    /// Like [#MOVE_SCRIPT], but declares only the first key.
     static final String UNDECLARED_SCRIPT =
             MOVE_SCRIPT.replace("KEYS[2]", "ARGV[1]").replace("KEYS[3]", "ARGV[2]");
 
@@ -64,7 +64,7 @@ public final class RedisModel {
         this(keys, nowMicros, ClusterVersion.LATEST);
     }
 
-    /// The same for a log entry of a cluster version.
+    /// Creates the model for a log entry of a cluster version.
     public RedisModel(Map<String, Value> keys, long nowMicros, int version) {
         this.hasRedisOrders = version >= ClusterVersion.V5;
         this.keys = keys;

@@ -54,7 +54,7 @@ public final class RespChannel {
         return options(role, 1);
     }
 
-    /// The same for a listener that announces itself as `node:PORT`.
+    /// The options for a listener that announces itself as `node:PORT`.
     public static ListenerOptions options(ListenerRole role, int port) {
         return ListenerOptions.of(new ListenerOptions.Listener(role, "node", port))
                 .withOrder(CommandOrder.VSHARD)
@@ -79,7 +79,7 @@ public final class RespChannel {
         return listener(node, options, clients, ViewReads.Sizes.DEFAULT);
     }
 
-    /// The same with other sizes of reads on views.
+    /// A listener with other sizes of reads on views.
     public static ClientInitializer listener(
             Cluster node, ListenerOptions options, StoreClients clients, ViewReads.Sizes views) {
         CommandDispatcher dispatcher =

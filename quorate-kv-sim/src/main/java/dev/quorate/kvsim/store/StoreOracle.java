@@ -101,7 +101,7 @@ final class StoreOracle implements StoreMachine.Observer {
             Stream.generate(ShardHistory::new).limit(CommandMix.VSHARDS.size()).toList();
     private final Map<Position, List<Object>> applied = new HashMap<>();
 
-    /// The same before a recovery, after which positions may be used again.
+    /// What was applied before a recovery, after which positions may be used again.
     private final Map<Position, List<Object>> earlier = new HashMap<>();
 
     /// Writes that may still appear in a log.

@@ -19,7 +19,7 @@ public final class StoreClients extends ClientRegistry {
         this(cluster, options, RemoteCalls.of(cluster));
     }
 
-    /// The same with the given calls for the commands `Q.*`.
+    /// Creates the registry, with the given calls for the commands `Q.*`.
     public StoreClients(Cluster cluster, ListenerOptions options, @Nullable RemoteCalls remote) {
         super(cluster, options, remote);
         this.pubSub = new PubSub(cluster);

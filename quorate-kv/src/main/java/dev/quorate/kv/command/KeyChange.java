@@ -25,8 +25,8 @@ public record KeyChange(Bytes key, Kind kind, Bytes value, long index, long stam
         REMOVED,
         /// The key has a new value or expiry.
         SET,
-        /// The same, and the value is not reported: read it. It is too large or no string, or the
-        /// entry has set many others.
+        /// The key has a new value that is not reported: read it. It is too large or no string, or
+        /// the entry has set many others.
         SET_LARGE
     }
 

@@ -28,7 +28,7 @@ public final class QueryCodec {
     /// In place of the version, from cluster version 4 on: a reply that is not small is refused.
     private static final int SMALL = 2;
 
-    /// The same with a [ReplyLimit], from cluster version 5 on.
+    /// In place of the version, from cluster version 5 on: the query has a [ReplyLimit].
     private static final int LIMITED = 3;
 
     private static final int GET = 1;

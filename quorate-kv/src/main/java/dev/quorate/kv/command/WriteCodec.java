@@ -94,7 +94,7 @@ public final class WriteCodec {
                         : out.u8(VERSIONED).u8(clusterVersion));
     }
 
-    /// The same with a limit, which applies to each write of a batch.
+    /// Encodes a write with a limit, which applies to each write of a batch.
     public static Bytes encode(KvWrite write, int clusterVersion, ReplyLimit limit) {
         return limit.isNone()
                 ? encode(write, clusterVersion)

@@ -61,7 +61,7 @@ final class KeyTransfer {
         this.valueBytesMax = valueBytesMax;
     }
 
-    /// The same for many keys at once.
+    /// The transfer for many keys at once.
     KeyBatches batches() {
         return new KeyBatches(route, valueBytesMax.getAsInt());
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ScriptValues {
     private static final int DEPTH_MAX = 100;
 
-    /// The same before cluster version 4.
+    /// The maximum depth before cluster version 4.
     private static final int FORMER_DEPTH_MAX = 7;
 
     private final LuaMachine machine;

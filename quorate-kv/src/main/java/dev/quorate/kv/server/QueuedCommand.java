@@ -38,7 +38,7 @@ final class QueuedCommand implements ShardOrder.Command {
         FIRST,
         /// Enough for a reply that has exceeded its [ReplyLimit].
         MEASURED,
-        /// That of a large request or reply.
+        /// The size of a large request or reply.
         LARGE
     }
 

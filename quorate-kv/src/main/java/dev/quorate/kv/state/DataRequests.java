@@ -79,8 +79,8 @@ public final class DataRequests {
                 : new Step.Change(new KvWrite.Call(call));
     }
 
-    /// The same for a command that the group parses itself. A message belongs to the slot of its
-    /// channel.
+    /// Translates a request for a command that the group parses itself. A message belongs to the
+    /// slot of its channel.
     public DataCall call(CommandSpec spec, List<Bytes> request) throws RefusedException {
         checkValues(request);
         checkMembers(spec, request);

@@ -91,7 +91,7 @@ final class StoreWorkspace implements Workspace, HeldKeys {
         receivers = counter;
     }
 
-    /// The same for a large request. To save memory, a further run fetches them again.
+    /// Fetches values for a large request. To save memory, a further run fetches them again.
     void fetchMany(List<KeyRead> reads) {
         for (int from = 0; from < reads.size(); from += FETCHED_TOGETHER) {
             List<KeyRead> some =

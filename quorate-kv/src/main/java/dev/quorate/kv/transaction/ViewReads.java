@@ -31,7 +31,7 @@ public final class ViewReads {
     /// @param keysMin shorter reads first try without log entries
     /// @param pageBytes of one request to a group, and of its reply
     public record Sizes(int keysMin, int pageBytes) {
-        /// Those of a real node.
+        /// The sizes of a real node.
         public static final Sizes DEFAULT = new Sizes(4_096, 1 << 20);
     }
 

@@ -25,7 +25,7 @@ public final class Refusals {
         return rules.hasRedisErrors() ? reply(refused) : new Reply.Failure(refused.formerText());
     }
 
-    /// The same for an invalid request.
+    /// The reply for an invalid request.
     public static Reply reply(Semantics rules, RefusedException refused) {
         String text =
                 rules.hasRedisErrors()

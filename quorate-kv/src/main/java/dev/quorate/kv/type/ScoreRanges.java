@@ -41,7 +41,7 @@ final class ScoreRanges {
     enum Syntax {
         /// Options choose the kind of bounds and the direction.
         GENERAL(By.POSITION, false),
-        /// The same without `WITHSCORES`.
+        /// Like [#GENERAL], without `WITHSCORES`.
         STORE(By.POSITION, false),
         POSITIONS(By.POSITION, false),
         POSITIONS_BACK(By.POSITION, true),

@@ -25,7 +25,7 @@ public final class RedisServer implements AutoCloseable {
         return start(directory, /* isCluster= */ true);
     }
 
-    /// The same, perhaps as a standalone server, like the plain port.
+    /// Starts a server in cluster mode, or standalone, like the plain port.
     static RedisServer start(Path directory, boolean isCluster) throws IOException {
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -39,7 +39,7 @@ public class ClientRegistry {
         this(cluster, options, RemoteCalls.of(cluster));
     }
 
-    /// The same with the given calls for the commands `Q.*`.
+    /// Creates the registry, with the given calls for the commands `Q.*`.
     @SuppressWarnings("this-escape") // the callbacks use only this class, and find no clients yet
     public ClientRegistry(Cluster cluster, ListenerOptions options, @Nullable RemoteCalls remote) {
         this.remote = remote;

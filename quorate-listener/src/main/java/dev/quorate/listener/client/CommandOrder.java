@@ -4,6 +4,7 @@ package dev.quorate.listener.client;
 public enum CommandOrder {
     /// The order in which they were sent, as in Redis. Needs cluster version 4.
     CONNECTION,
-    /// That order within each vShard; other commands may overtake them.
+    /// The order in which they were sent, within each vShard; commands of other vShards may
+    /// overtake them.
     VSHARD
 }

@@ -6,7 +6,7 @@ import dev.quorate.types.Bytes;
 /// What a connection needs from the commands between `MULTI` and `EXEC`. Only the store has them.
 /// Owned by the connection's event loop.
 public interface TransactionQueue {
-    /// That of a listener without `MULTI`.
+    /// The queue of a listener without `MULTI`.
     TransactionQueue NONE = new TransactionQueue() {};
 
     /// Whether `MULTI` has begun a transaction.

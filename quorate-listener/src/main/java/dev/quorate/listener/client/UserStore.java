@@ -104,12 +104,12 @@ public interface UserStore {
         return of(settings, Unconfirmed.REFUSE);
     }
 
-    /// The same with another policy.
+    /// The users of the cluster, with another policy.
     static UserStore of(SharedSettings settings, Unconfirmed policy) {
         return of(settings, policy, () -> true);
     }
 
-    /// The same for a node that publishes its password.
+    /// The users of the cluster, for a node that publishes its password.
     ///
     /// @param isPublished see [#isPasswordPublished]
     static UserStore of(SharedSettings settings, Unconfirmed policy, BooleanSupplier isPublished) {

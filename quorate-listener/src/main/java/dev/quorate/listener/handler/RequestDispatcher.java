@@ -80,7 +80,7 @@ public class RequestDispatcher {
         this(cluster, options, clients, listener, ConnectionCommands.TABLE);
     }
 
-    /// The same with other commands.
+    /// Creates a dispatcher with other commands.
     @SuppressWarnings("this-escape") // the topology is asked for by requests only
     protected RequestDispatcher(
             Cluster cluster,

@@ -34,7 +34,7 @@ public record AccessRules(
     public static final AccessRules EVERYTHING =
             new AccessRules(true, true, List.of(), AccessSelector.EVERYTHING, List.of());
 
-    /// The same in later clusters: it may also use the commands `Q.*`.
+    /// The user `default` in later clusters: it may also use the commands `Q.*`.
     public static final AccessRules WITH_QUORATE = EVERYTHING.withRoot(AccessSelector.WITH_QUORATE);
 
     private static final int HASH_DIGITS = 64;

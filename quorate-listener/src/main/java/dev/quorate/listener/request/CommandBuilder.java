@@ -120,7 +120,7 @@ public final class CommandBuilder<H> {
         return emits((_, _) -> always);
     }
 
-    /// The same, if that depends on the request or the key.
+    /// Sets the event of the changed keys, if that depends on the request or the key.
     public CommandBuilder<H> emits(BiFunction<List<Bytes>, Bytes, ? extends Enum<?>> choice) {
         event = choice;
         return this;

@@ -52,7 +52,8 @@ public record Glob(Bytes pattern) {
         };
     }
 
-    /// The same for a set whose content begins at `p`. The end of the pattern also ends the set.
+    /// The position after the match, for a set whose content begins at `p`. The end of the pattern
+    /// also ends the set.
     private int afterSet(int p, int value) {
         int length = pattern.length();
         boolean negated = p < length && pattern.at(p) == '^';

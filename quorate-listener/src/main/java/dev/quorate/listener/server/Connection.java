@@ -85,7 +85,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /// The requests of `Q.TAG` that run, which are not `pending`.
     private final Set<PendingAnswer> tagged = new LinkedHashSet<>();
 
-    /// Those that have their reply.
+    /// The tagged requests that have their reply.
     private final ArrayDeque<Push> pushes = new ArrayDeque<>();
 
     private long pendingBytes;

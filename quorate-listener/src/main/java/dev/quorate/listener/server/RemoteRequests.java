@@ -32,7 +32,7 @@ final class RemoteRequests {
     private final Function<ClientMemory, LargeReservation> reservations;
     private final Set<Run> running = new LinkedHashSet<>();
 
-    /// Those whose reply has found no memory. Only the first has asked for it, so that other
+    /// The requests whose reply has found no memory. Only the first has asked for it, so that other
     /// connections wait for one reply of this one at most.
     private final ArrayDeque<Run> repeating = new ArrayDeque<>();
 

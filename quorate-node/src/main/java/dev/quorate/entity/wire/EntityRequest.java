@@ -136,7 +136,7 @@ public sealed interface EntityRequest {
             REFUSE,
             /// Records the failure that the content names, and retries with backoff.
             FAIL,
-            /// The same without a retry.
+            /// Records the failure that the content names, without a retry.
             PARK,
             /// Makes an item due.
             RETRY,

@@ -25,7 +25,7 @@ public record ArchiveDrain(ArchiveHost host, ArchivePlan plan, ArchiveTiming tim
     /// @param untilMicros the last moment that can be restored; 0 if none is known
     /// @param obstacle why later writes are missing; empty if none are
     public record Result(long untilMicros, String obstacle) {
-        /// That moment; null if none is known.
+        /// The last moment that can be restored; null if none is known.
         public @Nullable Instant moment() {
             return untilMicros == 0 ? null : Instant.EPOCH.plus(untilMicros, ChronoUnit.MICROS);
         }

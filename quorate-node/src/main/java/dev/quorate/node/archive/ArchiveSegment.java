@@ -55,10 +55,10 @@ public record ArchiveSegment(
 
     /// What a segment says about the end of the archive.
     public sealed interface Ending {
-        /// That of an ordinary segment.
+        /// The ending of an ordinary segment.
         Ending NONE = new None();
 
-        /// That of the last segment of a hand-over.
+        /// The ending of the last segment of a hand-over.
         Ending FINAL = new Final();
 
         /// The cluster goes on writing.

@@ -45,7 +45,7 @@ public record BackupSurvey(
         return ranges(_ -> false);
     }
 
-    /// The same as of a later head.
+    /// The ranges that can be restored as of a later head.
     List<RestorableRange> ranges(ArchiveSegment.Header head) {
         return ranges(base -> reaches(base, head));
     }

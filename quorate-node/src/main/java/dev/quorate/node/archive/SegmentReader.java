@@ -39,7 +39,7 @@ public final class SegmentReader {
 
     private @Nullable SegmentName lastName;
 
-    /// That segment, for a reader that returns its changes: it may be deleted meanwhile.
+    /// The last segment, for a reader that returns its changes: it may be deleted meanwhile.
     private @Nullable ArchiveSegment returned;
 
     private long history;

@@ -223,7 +223,7 @@ public record StoredBackup(ObjectStore files, Keyring keys) {
         return summary(manifest(content), content.keys());
     }
 
-    /// The same for a backup that is not read.
+    /// A summary for a backup that is not read.
     public static String summary(BackupManifest manifest, long keys) {
         return manifest.isOfStore() ? keys + " keys" : "the data of an application";
     }

@@ -170,7 +170,7 @@ public final class ClusterExport {
                     .orElse(0);
         }
 
-        /// The same for each group. Its later commands have later times.
+        /// The log time of the last command, for each group. Its later commands have later times.
         public SortedMap<GroupId, Long> groupMicros() {
             SortedMap<GroupId, Long> times = new TreeMap<>();
             opened.forEach((group, one) -> times.put(group, one.stampMicros()));

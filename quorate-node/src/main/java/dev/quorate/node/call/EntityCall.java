@@ -40,7 +40,7 @@ public record EntityCall<R extends @Nullable Object>(
         return hosted(machines instanceof EntityHost host ? host.types() : Map.of(), name);
     }
 
-    /// The same among these types.
+    /// The type with a name, among these types.
     public static EntityType hosted(Map<String, EntityType> types, String name) {
         EntityType type = types.get(name);
         if (type == null) {

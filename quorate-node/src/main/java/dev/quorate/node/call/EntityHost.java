@@ -141,7 +141,7 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
     /// The query with which a transaction first reads an entity.
     SlotBytes fetching(String type, String key);
 
-    /// The same for [Copy#keptResult].
+    /// The first query of a transaction for [Copy#keptResult].
     default SlotBytes fetchingResult(String scope, String idempotencyKey) {
         throw new UnsupportedOperationException("this host keeps no results of transactions");
     }

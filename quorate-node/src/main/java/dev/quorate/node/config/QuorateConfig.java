@@ -133,7 +133,7 @@ public record QuorateConfig(
     /// @param snapshotBytes maximum size of all snapshots, in addition to the journal
     public record JournalSettings(
             int segmentBytes, long budgetBytes, long quotaBytes, long snapshotBytes) {
-        /// The same for the journal of a node.
+        /// The options for the journal of a node.
         public JournalOptions options(ClusterId cluster, NodeId self) {
             return JournalOptions.of(cluster, self)
                     .withSegments(segmentBytes, Limits.ENTRY_BYTES_MAX)

@@ -61,7 +61,7 @@ final class CheckedFile {
         return read(file, magic, CONTENT_BYTES_MAX);
     }
 
-    /// The same with another limit of the size.
+    /// Reads a file, with another limit of the size.
     static DataInputStream read(Path file, String magic, int bytesMax) {
         Versioned found = readAny(file, magic, bytesMax);
         if (found.version() != VERSION) {

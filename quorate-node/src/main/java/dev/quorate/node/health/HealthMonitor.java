@@ -218,7 +218,8 @@ public final class HealthMonitor {
         return problems(AGE_MAX);
     }
 
-    /// The same with another maximum age. Concurrent callers share one round of requests.
+    /// The problems of the cluster, with another maximum age. Concurrent callers share one round of
+    /// requests.
     public ProblemList problems(Duration ageMax) {
         Gathering own = new Gathering(scheduler.nanos(), new CompletableFuture<>());
         Gathering used =

@@ -85,7 +85,7 @@ final class CodeHash {
 
     private final Set<Class<?>> enums = new HashSet<>();
 
-    /// Those of which it names a constant. They count only if the code compares.
+    /// The enums of which the code names a constant. They count only if the code compares.
     private final Set<Class<?>> namedEnums = new HashSet<>();
 
     private final Map<Class<?>, List<Class<?>>> subclasses;
@@ -463,7 +463,7 @@ final class CodeHash {
                                 .anyMatch(one -> ((Enum<?>) one).name().equals(field)));
     }
 
-    /// Those with a later version do not count, so that one may be added.
+    /// Constants with a later version do not count, so that one may be added.
     private static Stream<Enum<?>> firstConstantsOf(Class<?> type) {
         return Stream.of(type.getEnumConstants())
                 .<Enum<?>>map(one -> (Enum<?>) one)

@@ -20,7 +20,7 @@ record Exactness<T extends @Nullable Object>(
         boolean isLossless,
         String loss,
         Supplier<Codec<T>> counterpart) {
-    /// The same for a variant of the codec.
+    /// These checks for a variant of the codec.
     Exactness<T> with(UnaryOperator<Codec<T>> variant) {
         return new Exactness<T>(
                 comparison, isLossless, loss, once(() -> variant.apply(counterpart.get())));

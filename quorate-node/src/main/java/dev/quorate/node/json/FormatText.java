@@ -40,7 +40,7 @@ final class FormatText {
 
     private static final Set<String> SAFE_ON_CLASSES = Set.of("JsonIgnoreProperties");
 
-    /// The same for single attributes.
+    /// Like [#SAFE], for single attributes.
     private static final Set<String> SAFE_ATTRIBUTES =
             Set.of("JsonDeserialize.builder", "JsonSetter.value");
 

@@ -81,7 +81,8 @@ public final class JsonShapes {
     /// How the sets and maps that enclose the present part compare it.
     private Set<Comparison> comparisons = Set.of();
 
-    /// The same for types that contain a set or map of themselves, which the shape does not repeat.
+    /// The comparisons for types that contain a set or map of themselves, which the shape does not
+    /// repeat.
     private final Map<JavaType, Set<Comparison>> recursive = new HashMap<>();
 
     private enum Comparison {

@@ -50,7 +50,7 @@ public record Shape(
         return new Shape(kind, Role.CONTENT, Status.USED, 1, List.of(), new TreeMap<>(parts));
     }
 
-    /// The same without parts.
+    /// Content of version 1 without parts.
     public static Shape of(String kind) {
         return of(kind, Map.of());
     }

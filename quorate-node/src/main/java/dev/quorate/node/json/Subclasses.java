@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 final class Subclasses {
     private Subclasses() {}
 
-    /// Those that can have instances, sorted by name; none if the type's files cannot be listed.
+    /// The subclasses that can have instances, sorted by name; none if the type's files cannot be
+    /// listed.
     static List<Class<?>> of(Class<?> type) {
         CodeSource source = type.getProtectionDomain().getCodeSource();
         if (source == null || CodeHash.isLibrary(type)) {

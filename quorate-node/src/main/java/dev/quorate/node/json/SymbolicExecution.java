@@ -80,7 +80,7 @@ final class SymbolicExecution {
                             + "|java/lang/(Boolean\\.boolean|Integer\\.int|Long\\.long"
                             + "|Double\\.double)Value\\(.*");
 
-    /// Those that modify their receiver, or their first argument.
+    /// The methods that modify their receiver, or their first argument.
     private static final Pattern MODIFIER =
             Pattern.compile(
                     "(?!java/(lang/String\\.|math/|time/)).*\\.((add|remove|retain|put|set"
@@ -88,11 +88,12 @@ final class SymbolicExecution {
                             + "|sort(With|Descending)?|clear|reverse|replace(All)?|merge|fill"
                             + "|shuffle|swap|rotate|push|pop)\\(.*");
 
-    /// Those that return a part of their receiver.
+    /// The methods that return a part of their receiver.
     private static final Pattern PART =
             Pattern.compile("iterator|listIterator|next|get\\w*|values|entrySet|keySet|subList");
 
-    /// Those that compare two values: `compare` returns 0 for equal ones, and the others true.
+    /// The methods that compare two values: `compare` returns 0 for equal ones, and the others
+    /// true.
     private static final Pattern COMPARISON =
             Pattern.compile("equals(-impl0)?|deepEquals|areEqual|compare");
 

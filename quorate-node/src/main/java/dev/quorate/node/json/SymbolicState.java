@@ -149,7 +149,7 @@ final class SymbolicState {
         change(ANY_OBJECT, operation);
     }
 
-    /// That of [Symbol#ZERO] if [#changeAny] has noted nothing.
+    /// The formula of [Symbol#ZERO] if [#changeAny] has noted nothing.
     Formula changesOfAny() {
         return changesOf(ANY_OBJECT);
     }
@@ -164,7 +164,7 @@ final class SymbolicState {
         write(object, CHANGES, Symbol.computed(Formula.of("then", changesOf(object), operation)));
     }
 
-    /// That of [Symbol#ZERO] if [#change] has noted nothing.
+    /// The formula of [Symbol#ZERO] if [#change] has noted nothing.
     Formula changesOf(Symbol object) {
         return fieldsOf(object).getOrDefault(CHANGES, Symbol.ZERO).formula;
     }

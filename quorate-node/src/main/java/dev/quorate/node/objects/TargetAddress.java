@@ -59,7 +59,7 @@ public record TargetAddress(String location, String keyFile) {
         return !isBucket() && keyFile.isEmpty();
     }
 
-    /// The same with paths that do not depend on the working directory.
+    /// This address with paths that do not depend on the working directory.
     public TargetAddress absolute() {
         return new TargetAddress(
                 isBucket() ? location : absolute(location),

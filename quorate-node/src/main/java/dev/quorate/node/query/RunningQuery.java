@@ -139,7 +139,7 @@ public final class RunningQuery implements AutoCloseable {
         return open(level, untilNanos, null);
     }
 
-    /// The same, and the answers have the results of an operation unless that is null.
+    /// Opens the views. The answers have the results of the first operation, unless that is null.
     public CompletableFuture<Scattered> open(
             ReadLevel level, long untilNanos, QueryRequest.@Nullable Named first) {
         return open(level, untilNanos, first, /* mayDivide= */ true);

@@ -102,7 +102,7 @@ public record WriteId(long high, long low, long number, long expiresAtMicros, St
         return (1L << 62) + sender.hashCode();
     }
 
-    /// The same for the reads on a connection to a node.
+    /// The id for the reads on a connection to a node.
     static long idOf(NodeId node, long connection) {
         return (1L << 61) + (node.value() << 32) + (int) connection;
     }

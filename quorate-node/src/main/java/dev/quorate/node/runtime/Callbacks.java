@@ -29,7 +29,7 @@ public final class Callbacks {
                     Thread.ofPlatform().name("quorate-body").daemon().factory(),
                     (task, _) -> VIRTUAL.execute(task));
 
-    /// The same, for only a few tasks that compute at a time.
+    /// Platform threads, of which only a few compute at a time.
     static final ComputingThreads PREEMPTIBLE =
             new ComputingThreads(
                     2 * Math.max(2, Runtime.getRuntime().availableProcessors()),

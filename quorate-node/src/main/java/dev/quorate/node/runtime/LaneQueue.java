@@ -50,8 +50,8 @@ public final class LaneQueue<T> {
         signal.sleep(nanos, () -> queue.isEmpty() && !closed);
     }
 
-    /// The same while a condition holds, also if the queue is closed. Changes of the condition need
-    /// a [#nudge].
+    /// Waits for work while a condition holds, also if the queue is closed. Changes of the
+    /// condition need a [#nudge].
     void await(long nanos, BooleanSupplier mayWait) {
         signal.sleep(nanos, () -> queue.isEmpty() && mayWait.getAsBoolean());
     }

@@ -103,7 +103,7 @@ public final class MetadataPort
         viewChanged();
     }
 
-    /// The same for a view in which only locks have changed. It wakes no [Observed].
+    /// Replaces the view by one in which only locks have changed. It wakes no [Observed].
     public void updateLocks(MetadataView next) {
         closed = ClosedState.in(next);
         synchronized (advanced) {

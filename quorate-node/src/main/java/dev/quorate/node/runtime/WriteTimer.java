@@ -19,7 +19,7 @@ final class WriteTimer {
     /// When each outstanding batch of a group was passed to its state machine, oldest first.
     private final GroupTable<ArrayDeque<Long>> applying = new GroupTable<>();
 
-    /// The same for the batch whose results are being processed; 0 for none.
+    /// The start time for the batch whose results are being processed; 0 for none.
     private long appliedSinceNanos;
 
     /// An effect is passed to a state machine's lane.

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class ReplacedStateFiles implements ReplacedStates, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacedStateFiles.class);
 
-    /// The same for all copies, so that crashes leave at most one.
+    /// One name for all copies, so that crashes leave at most one.
     private static final String UNFINISHED = "unfinished";
 
     private final NodeDirectory node;

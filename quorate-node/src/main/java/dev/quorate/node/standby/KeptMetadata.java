@@ -37,7 +37,7 @@ record KeptMetadata(BackupManifest manifest, SavedUsers users) {
         return new KeptMetadata(BackupManifest.decode(in.bytes()), SavedUsers.decode(in.bytes()));
     }
 
-    /// The same after a segment.
+    /// This metadata after a segment.
     KeptMetadata after(ArchiveSegment segment) {
         return new KeptMetadata(
                 Objects.requireNonNullElse(segment.manifest(), manifest),

@@ -90,7 +90,7 @@ final class LoaderClaim {
         record(next, kept);
     }
 
-    /// The same with the source's metadata.
+    /// Stores the next state with the source's metadata.
     void record(StandbyState next, KeptMetadata metadata) {
         StandbyState renewed = next.with(next.loader().renewed(host.state().nowMicros()));
         ClosedStates states = host.state().closedStates();

@@ -147,7 +147,7 @@ public final class Aggregate {
         return of(Kind.FREQUENT, input, logSize);
     }
 
-    /// The same with another name of its column.
+    /// This aggregate with another name of its column.
     public Aggregate as(String column) {
         return new Aggregate(kind, column, input, by, size);
     }

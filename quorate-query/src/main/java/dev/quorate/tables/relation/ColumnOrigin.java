@@ -35,7 +35,7 @@ record ColumnOrigin(EntitySource source, String column) {
         };
     }
 
-    /// The same for a column that a step reads.
+    /// The origin for a column that a step reads.
     static @Nullable ColumnOrigin below(PlanNode step, String name) {
         for (PlanNode input : step.inputs()) {
             ColumnOrigin origin = of(input, name);

@@ -68,7 +68,7 @@ final class SearchOperation<V> implements ScanOperation<V, SearchRequest, List<H
                 orStreamed(queries, () -> queries.gather(gather, request), _ -> request));
     }
 
-    /// The same in a job, whose earlier rounds give the request.
+    /// Runs the search in a job, whose earlier rounds give the request.
     List<Hit> ask(Queries queries, String name, Function<Job, SearchRequest> prepare) {
         return orStreamed(
                 queries,

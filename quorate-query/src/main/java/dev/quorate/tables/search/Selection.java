@@ -57,7 +57,7 @@ record Selection(Table table, Column column, Expr filter, List<String> fetched) 
         return request(count, parameters, List.of());
     }
 
-    /// The same with further columns in its table.
+    /// The request, with further columns in its table.
     SearchRequest request(int count, Bytes parameters, List<String> others) {
         Table read =
                 table.only(

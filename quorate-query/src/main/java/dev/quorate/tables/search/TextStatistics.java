@@ -47,7 +47,7 @@ final class TextStatistics {
                     TextStatistics::count,
                     (_, left, right) -> sums(left, right));
 
-    /// The same for several columns.
+    /// The statistics for several columns.
     static final GatherOperation<Indexed, List<SearchRequest>, List<List<Long>>> COUNT_EACH =
             GatherOperation.of(
                     "quorate.text.statistics.each",

@@ -98,7 +98,7 @@ public final class TimeSeries {
         return Relation.of(table).where(between(queries, from, to));
     }
 
-    /// The same for one series; only the vShards of its windows are asked.
+    /// The points for one series; only the vShards of its windows are asked.
     public Relation points(Queries queries, String series, long from, long to) {
         long first = Math.floorDiv(from, windows.millis());
         long last = Math.floorDiv(to, windows.millis());
@@ -126,7 +126,7 @@ public final class TimeSeries {
         return grouped(points, TIME.floorTo(width.toMillis()), aggregates);
     }
 
-    /// The same with buckets of which one begins at `origin`.
+    /// Aggregates points by time, with buckets of which one begins at `origin`.
     public static Relation buckets(
             Relation points, Duration width, Instant origin, Aggregate... aggregates) {
         InvalidInput.requireRange("width", (double) width.toMillis(), 1, Double.MAX_VALUE);
@@ -135,8 +135,8 @@ public final class TimeSeries {
                 points, TIME.minus(offset).floorTo(width.toMillis()).plus(offset), aggregates);
     }
 
-    /// The same by the hours, days, weeks, months or years of a time zone. Weeks begin on Monday.
-    /// Needs cluster version 5.
+    /// Aggregates points by the hours, days, weeks, months or years of a time zone. Weeks begin on
+    /// Monday. Needs cluster version 5.
     ///
     /// All nodes need the same time-zone data.
     public static Relation buckets(

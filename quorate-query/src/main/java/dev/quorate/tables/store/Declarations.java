@@ -37,7 +37,7 @@ final class Declarations {
                 .toList();
     }
 
-    /// The same for all tables.
+    /// The declarations for all tables.
     List<TableChange.Declare> within(VShardSet vshards) {
         return tables.keySet().stream().flatMap(table -> within(vshards, table).stream()).toList();
     }

@@ -42,7 +42,7 @@ public final class RowDocuments {
     /// The vShard in two bytes, the table, a zero byte, and the key.
     public static final String ID = "id";
 
-    /// The same without the key.
+    /// Like [#ID], without the key.
     public static final String PART = "part";
 
     static final String TABLE = "table";

@@ -95,7 +95,7 @@ sealed interface TableChange {
         return readAll(in, 9);
     }
 
-    /// The same, if only the first kinds are allowed.
+    /// Reads all remaining changes, if only the first kinds are allowed.
     static List<TableChange> readAll(BytesReader in, int kinds) {
         List<TableChange> changes = new ArrayList<>();
         while (in.hasMore()) {

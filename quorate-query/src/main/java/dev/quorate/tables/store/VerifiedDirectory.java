@@ -40,7 +40,7 @@ public final class VerifiedDirectory extends FilterDirectory {
         this(files, path, "a snapshot of another replica replaces it, otherwise restore a backup");
     }
 
-    /// The same with another remedy for damage.
+    /// Verifies a directory, with another remedy for damage.
     public VerifiedDirectory(Directory files, Path path, String remedy) {
         super(files);
         this.path = path;

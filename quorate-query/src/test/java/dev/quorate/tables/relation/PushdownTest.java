@@ -40,7 +40,7 @@ class PushdownTest {
         }
     }
 
-    /// Those of a gather, in the order of the scans.
+    /// The filters of a gather, in the order of the scans.
     private static List<ScanFilter> filtersOf(PlanNode plan) {
         RecordingEngine engine = new RecordingEngine();
         var _ = RelationFunctions.GATHER.run(engine, VShardSet.ALL, plan, CallerBudget.INSTANCE);

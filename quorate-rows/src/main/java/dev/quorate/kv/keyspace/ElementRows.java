@@ -119,7 +119,7 @@ public final class ElementRows {
         visitAllFields(key, hash, Bytes.EMPTY, visitor);
     }
 
-    /// The same from a name on.
+    /// Visits the fields of a hash from a name on.
     void visitAllFields(Bytes key, Cell hash, Bytes from, KeyVisitor visitor) {
         int vshard = KeySlot.vshardOf(key.toByteArray()).value();
         fields.scan(

@@ -305,7 +305,7 @@ public final class KeyChanges {
         return events.after(after, applied);
     }
 
-    /// The same for messages.
+    /// The encoded report for messages.
     ///
     /// @param namesLost whether those that are not kept any more are reported as placeholders
     public Bytes messagesAfter(long after, boolean namesLost, long applied) {

@@ -381,7 +381,7 @@ public final class Keyspace {
         emits(_ -> List.of(event));
     }
 
-    /// The same for events that depend on the key.
+    /// Sets the events of the following changes, for events that depend on the key.
     public void emits(Function<Bytes, List<KeyEvent>> eventsOfKey) {
         changes.emits(eventsOfKey);
     }
@@ -392,7 +392,7 @@ public final class Keyspace {
         return atomically(write, _ -> true);
     }
 
-    /// The same for a write whose result says whether its changes are kept.
+    /// Executes a write atomically. Its result says whether its changes are kept.
     public <T> T atomically(Supplier<T> write, Predicate<T> isKept) {
         Status statusBefore = status;
         long expiryBefore = expiries.firstMicros();

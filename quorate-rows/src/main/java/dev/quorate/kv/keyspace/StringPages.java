@@ -73,8 +73,8 @@ public final class StringPages {
         return range;
     }
 
-    /// The same with one scan. That of a whole string begins before the first name, which lets a
-    /// transaction fetch it at once.
+    /// Reads a range with one scan. The scan of a whole string begins before the first name, which
+    /// lets a transaction fetch it at once.
     byte[] scan(int from, int length) {
         byte[] range = new byte[length];
         source.scan(

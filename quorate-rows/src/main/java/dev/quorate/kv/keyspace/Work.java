@@ -34,7 +34,7 @@ public final class Work {
     /// Largest size of what an entry has written before its last command.
     public static final long KEPT_BYTES_MAX = Limits.SMALL_ANSWER_BYTES_MAX;
 
-    /// The same for a large request: what a transaction can commit.
+    /// Like [#KEPT_BYTES_MAX], for a large request: what a transaction can commit.
     public static final long LARGE_KEPT_BYTES_MAX = TransactionLimits.DEFAULT.writeBytesMax();
 
     private static final long BATCH_BYTES_MAX = 1 << 20;
@@ -50,7 +50,7 @@ public final class Work {
     /// Size of what the entry has written, which is in memory until its end.
     private long keptBytes;
 
-    /// The same for earlier entries that were not written to the engine yet.
+    /// The size of the rows for earlier entries that were not written to the engine yet.
     private long earlierBytes;
 
     /// Steps that the Lua engine of cluster versions up to 3 may have counted in addition.

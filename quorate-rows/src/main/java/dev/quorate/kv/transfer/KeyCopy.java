@@ -31,7 +31,7 @@ public final class KeyCopy implements Copy, RowObserver {
     /// In place of the name of a row: the value has changes for watches.
     private static final Bytes CHANGES = Bytes.EMPTY;
 
-    /// The same for the watches of entities.
+    /// Like [#CHANGES], for the watches of entities.
     private static final Bytes ENTITY_EVENTS = Bytes.wrap(new byte[] {-1});
 
     /// At the start of a piece, in the form of a removed row without a name: the target must record

@@ -315,7 +315,7 @@ final class SimMachines implements StateMachineFactory {
         }
     }
 
-    /// The same with vShards that can move.
+    /// A machine with vShards that can move.
     private class OpenedShards extends Opened implements ShardedStateMachine {
         private final ShardedStateMachine sharded;
 
@@ -370,7 +370,7 @@ final class SimMachines implements StateMachineFactory {
         }
     }
 
-    /// The same with transactions.
+    /// A machine with transactions.
     private class OpenedForTransactions extends OpenedShards
             implements KeyedQueries, TransactionalStateMachine, MaskedReader {
         private final TransactionalStateMachine able;
@@ -410,7 +410,7 @@ final class SimMachines implements StateMachineFactory {
         }
     }
 
-    /// The same with views, which must be closed before their machine.
+    /// A machine with views, which must be closed before their machine.
     private class OpenedWithViews extends OpenedForTransactions implements Viewable<AutoCloseable> {
         private final Viewable<?> viewable;
         private final StoredMachine viewed;
@@ -437,7 +437,7 @@ final class SimMachines implements StateMachineFactory {
         }
     }
 
-    /// The same with a record of its last writes.
+    /// A machine with a record of its last writes.
     private final class OpenedWithLastWrites extends OpenedWithViews implements LastWrites.Source {
         private final LastWrites.Source source;
 

@@ -540,7 +540,7 @@ public final class SimNode implements SimNetwork.Endpoint {
         return core != null;
     }
 
-    /// The same by the later clock, where the nodes are evenly divided.
+    /// The cluster's time by the later clock, where the nodes are evenly divided.
     public long latestMicros() {
         return core == null ? now().wallMicros() : core.clusterClock().latestMicros(now());
     }

@@ -36,12 +36,12 @@ final class ScenarioSetup {
         return SimConfig.ordinary(nodes, 1).withClients(6, Duration.ofMillis(5));
     }
 
-    /// The same with very short logs, so that a lagging replica needs a snapshot.
+    /// A configuration with very short logs, so that a lagging replica needs a snapshot.
     static SimConfig withShortLogs(int nodes) {
         return keeping(nodes, 10);
     }
 
-    /// The same with logs that are never compacted.
+    /// A configuration with logs that are never compacted.
     static SimConfig withEndlessLogs(int nodes) {
         return keeping(nodes, 1_000_000);
     }

@@ -106,7 +106,7 @@ public final class Enrolment {
         return renew(identity, identity.keys(), pins, from, at);
     }
 
-    /// The same for keys that the node has staged.
+    /// Obtains a certificate for keys that the node has staged.
     public static NodeIdentity renew(
             NodeIdentity identity, KeyPair keys, Pins pins, NodeId from, String at)
             throws IOException {

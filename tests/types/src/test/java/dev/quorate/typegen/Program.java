@@ -11,7 +11,7 @@ final class Program {
         BEAN,
         /// Final fields, getters and a constructor.
         IMMUTABLE,
-        /// The same with accessors such as `price()`, which Jackson does not find.
+        /// Like [#IMMUTABLE], with accessors such as `price()`, which Jackson does not find.
         FLUENT,
         LOMBOK_DATA,
         LOMBOK_VALUE,

@@ -16,7 +16,7 @@ public final class ProgramStarts {
         return differences(ShapeComparison.shapeOf(first.type()), first, second);
     }
 
-    /// The same for one program, whose shape 0.3.0 has stored.
+    /// The differences for one program, whose shape 0.3.0 has stored.
     public static List<String> differencesAfterUpgrade(Entity<?> program) {
         return differences(
                 ShapeFacts.without(ShapeComparison.shapeOf(program.type()), ShapeFacts::isFact),

@@ -152,7 +152,7 @@ public final class StandbyJobs implements AutoCloseable {
         return loss
                 + (head.ending() instanceof ArchiveSegment.Ending.Seal(String standby)
                         ? " Warning: the standby %s was promoted before.".formatted(standby)
-                        : " Warning: the archive can be read, and reaches %s. Leave out --no-seal, unless this is a drill."
+                        : " Warning: the archive can be read, and reaches %s. Leave out --no-seal, unless this is a drill or the archive is read-only."
                                 .formatted(instant(head.untilMicros())));
     }
 

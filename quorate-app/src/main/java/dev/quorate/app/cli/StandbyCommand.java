@@ -153,8 +153,9 @@ public final class StandbyCommand {
                         throw new CommandFailure(
                                 describe(now)
                                         + "\n"
-                                        + "The cluster keeps trying: see `quorate health` and"
-                                        + " `quorate standby status`.");
+                                        + "The request stays in force, and takes effect as soon as"
+                                        + " it can: see `quorate health` and `quorate standby"
+                                        + " status`.");
                     }
                     if (!now.problem().isEmpty()
                             && !now.problem().equals(shown)

@@ -97,11 +97,22 @@ public final class CopiedArchiveRun {
                 source,
                 host -> new HandOver(host, archive.timing).begin(),
                 () -> source.state() != null);
-        repeatUntil(
-                "a seal",
-                standby,
-                host -> new StandbyCommands(host).promote(StandbyState.Stage.PLANNED),
-                this::isCopySealed);
+        SimSite.Command promote =
+                host -> new StandbyCommands(host).promote(StandbyState.Stage.PLANNED);
+        if (cluster.isOneIn(2)) {
+            copy.refusesWrites = true;
+            repeatUntil(
+                    "the remedy for a read-only archive",
+                    standby,
+                    promote,
+                    () ->
+                            standby.state() instanceof StandbyState state
+                                    && state.loader().isStopped()
+                                    && state.loader().problem().contains("cannot write its seal"));
+            copy.refusesWrites = false;
+            bank.count("read-only archives");
+        }
+        repeatUntil("a seal", standby, promote, this::isCopySealed);
         cluster.simulation().run(Duration.ofMillis(bank.random.nextInt(2_000)));
         repeatUntil(
                 "the source to reopen",

@@ -41,6 +41,7 @@ final class SimBucket {
     double hangChance;
     boolean isDown;
     boolean refusesDeletes;
+    boolean refusesWrites;
 
     /// The numbers of written segments, and of listings of their folder.
     int segmentWrites;
@@ -154,6 +155,9 @@ final class SimBucket {
 
         @Override
         public boolean create(String name, Bytes content) throws IOException {
+            if (refusesWrites) {
+                throw new Refused("the credentials cannot write");
+            }
             segmentWrites += isOfSegments() ? 1 : 0;
             return send(
                     /* mayBeLate= */ true,

@@ -6,10 +6,13 @@ import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.archive.ArchiveSegment;
+import dev.quorate.node.archive.SegmentFolder;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.objects.Keyring;
+import dev.quorate.node.objects.ObjectStore;
 import dev.quorate.types.PrintableText;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
@@ -195,8 +198,18 @@ final class Promotion {
 
     /// @return false if the source or another standby has appended a segment first
     private boolean seal(ArchiveSegment.Header head) throws IOException {
-        return head.ending() instanceof ArchiveSegment.Ending.Seal
-                || claim.catalog().segments().append(head.seal(nameOf(host, claim.state())));
+        SegmentFolder folder = claim.catalog().segments();
+        try {
+            return head.ending() instanceof ArchiveSegment.Ending.Seal
+                    || folder.append(head.seal(nameOf(host, claim.state())));
+        } catch (FileSystemException | ObjectStore.Refused refused) {
+            throw new BackupFailed(
+                    "the standby cannot write its seal to "
+                            + folder
+                            + ": let it add files there, and it opens by itself. Or stop the source"
+                            + " for good, and promote with --force --no-seal",
+                    refused);
+        }
     }
 
     /// Rule S9: no loader can record a target afterwards.

@@ -74,7 +74,7 @@ class SoakIT {
                     new ArrayList<>(List.of("ip", "netns", "exec", network.operator()));
             command.addAll(SoakNode.JAVA);
             System.getProperties().stringPropertyNames().stream()
-                    .filter(name -> name.matches("(soak|quorate)\\..*"))
+                    .filter(name -> name.matches("(soak|quorate|test)\\..*"))
                     .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
             command.addAll(
                     List.of(

@@ -171,7 +171,7 @@ public final class GroupLists {
 
     /// Attempts then release their locks before their bodies have begun (rule G1).
     private void occupyCpus() {
-        if (program.nodes().isEmpty()) {
+        if (!program.hasReadyNode()) {
             return;
         }
         program.spawn(_ ->

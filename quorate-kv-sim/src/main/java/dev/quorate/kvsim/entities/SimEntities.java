@@ -333,13 +333,17 @@ public final class SimEntities extends SimProgram {
         repeat(
                 Duration.ofMillis(random.pick(List.of(20, 60))),
                 () -> {
-                    if (busy < 8 && !ready.isEmpty()) {
+                    if (busy < 8 && hasReadyNode()) {
                         spawn(next);
                     }
                 });
     }
 
-    /// Starts one client.
+    boolean hasReadyNode() {
+        return !ready.isEmpty();
+    }
+
+    /// Starts one client, on a node that is ready.
     void spawn(Consumer<EntitySimulation.Client> operation) {
         Running any = random.pick(List.copyOf(ready.values()));
         busy++;

@@ -81,6 +81,7 @@ public final class LayoutChanges {
     /// Rule G9: with `rebalance auto`, the leader of group 0 spreads a compact cluster.
     private void change() {
         boolean compacts = !Layout.isCompact(view());
+        long before = view().index();
         boolean isAutomatic = !compacts && program.random.nextBoolean();
         program.loadWithoutMoves(client -> clients.next(program, client, /* usesKeys= */ true));
         cluster.storm(0.3);
@@ -90,7 +91,11 @@ public final class LayoutChanges {
         cluster.await(
                 "the other layout",
                 LIMIT,
-                () -> Layout.isCompact(view()) == compacts ? "" : "it has not begun");
+                // a node that has restarted replays earlier layouts
+                () ->
+                        view().index() > before && Layout.isCompact(view()) == compacts
+                                ? ""
+                                : "it has not begun");
         program.stop();
         cluster.await(
                 "the moves",

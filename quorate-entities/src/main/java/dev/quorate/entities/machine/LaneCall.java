@@ -211,9 +211,11 @@ final class LaneCall implements RowSource {
             if (state == State.DETACHED || state == State.ON_VIEW) {
                 move(State.ABANDONED);
                 release.run();
+                // a thread that waits for the rows ends without an interrupt
                 boolean waits =
-                        thread.getState() == Thread.State.WAITING
-                                || thread.getState() == Thread.State.TIMED_WAITING;
+                        (thread.getState() == Thread.State.WAITING
+                                        || thread.getState() == Thread.State.TIMED_WAITING)
+                                && !lock.hasQueuedThread(thread);
                 if (waits) {
                     thread.interrupt();
                 } else {

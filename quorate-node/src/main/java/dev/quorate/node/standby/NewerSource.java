@@ -11,6 +11,6 @@ final class NewerSource extends BackupFailed {
         super(
                 cause
                         + ". Start all nodes of the standby with the source's program; the standby"
-                        + " then continues by itself");
+                        + " then resumes loading automatically");
     }
 }

@@ -206,8 +206,9 @@ final class Promotion {
             throw new BackupFailed(
                     "the standby cannot write its seal to "
                             + folder
-                            + ": let it add files there, and it opens by itself. Or stop the source"
-                            + " for good, and promote with --force --no-seal",
+                            + ": give its nodes write access there; the promotion is retried"
+                            + " automatically. Or stop the source for good, and promote with"
+                            + " --force --no-seal",
                     refused);
         }
     }

@@ -297,9 +297,15 @@ final class Mutants {
             classPath.append(':').append(Path.of(own).toAbsolutePath());
         }
         // the changes of classes need a compiler, and can only be recorded as killers, too
-if (module.equals("quorate-node")) {
-classPath.append(":../tests/types/target/test-classes:").append(Files.readString(Path.of("tests/types/target/test.classpath")).strip()); }
-List<String> command = new ArrayList<>( List.of( Path.of(System.getProperty("java.home"), "bin/java").toString(),
+        if (module.equals("quorate-node")) {
+            classPath.append(":../tests/types/target/test-classes:");
+            classPath.append(
+                    Files.readString(Path.of("tests/types/target/test.classpath")).strip());
+        }
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                Path.of(System.getProperty("java.home"), "bin/java").toString(),
                                 "-Xmx1g",
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",

@@ -142,6 +142,7 @@ class EntityOperationsIT {
                             Thread::startVirtualThread);
             try {
                 assertThat(command(0, node, admin, "groups")).contains("compact");
+                assertThat(command(0, node, admin, "rebalance", "spread")).contains("are moving");
                 assertThat(command(0, node, admin, "rebalance", "spread", "--wait"))
                         .contains("are spread over");
                 assertThat(command(0, node, admin, "groups")).doesNotContain("compact");

@@ -166,6 +166,10 @@ public final class GroupsCommand implements Callable<Integer> {
 
     /// Changes the layout; fails if `--wait` ends with another one.
     static int changeLayout(AdminOptions options, WaitOptions wait, boolean isCompact) {
+        // the cluster refuses a change while vShards move, as after an interrupted wait
+        if (wait.waits() && moves(groups(options)) > 0) {
+            awaitMoves(options, wait.timeout(), GroupsCommand::moves);
+        }
         if (!change(
                 options,
                 wait,

@@ -88,7 +88,10 @@ public record CheckReport(List<CheckedGroup> groups, List<Long> repaired) {
                     "Replicas differ, and the majority may be wrong. Find the node with the right"
                             + " data, then run `quorate check --repair --from NODE`.";
             case INCOMPLETE -> "No mismatch was found, but the check is incomplete.";
-            default -> "The replicas are equal.";
+            default ->
+                    groups.stream().allMatch(group -> group.compared().size() == 1)
+                            ? "Nothing was compared, because each group has only one replica."
+                            : "The replicas are equal.";
         };
     }
 }

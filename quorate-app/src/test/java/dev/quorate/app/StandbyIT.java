@@ -11,6 +11,8 @@ import dev.quorate.entity.Entity;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.metadata.IssuedNumbers;
+import dev.quorate.metadata.RestoreState;
+import dev.quorate.metadata.RestoreStep;
 import dev.quorate.metadata.ServiceVersions;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.node.ClosedStates;
@@ -193,6 +195,16 @@ class StandbyIT {
                 .containsAnyOf("has sealed", "not cancelled");
         requireClosed(source, ClusterRole.HANDED_OVER);
         assertThat(standby.refusal("backup", archive, "--continuous")).contains("another cluster");
+    }
+
+    @Test
+    void theDryRunOfAHandOverFailsWhereTheHandOverWould() {
+        source.run("backup", archive, "--continuous");
+        assertThat(source.run("standby", "hand-over", "--dry-run")).contains("After the hand-over");
+        RestoreState restore = new RestoreState("b", 0, RestoreState.Stage.CLOSING);
+        WholeState.of(source.node).closedStates().replace(null, null, new RestoreStep(restore));
+        assertThat(source.refusal("standby", "hand-over", "--dry-run"))
+                .contains("restore of backup b is incomplete");
     }
 
     @Test

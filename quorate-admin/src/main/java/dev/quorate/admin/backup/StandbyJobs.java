@@ -171,8 +171,8 @@ public final class StandbyJobs implements AutoCloseable {
     public String handOver(boolean acts) throws IOException {
         return refusing(() -> {
             if (!acts) {
-                var _ = handOver.check();
-                return "This cluster refuses all clients from now on, and no write is lost. It"
+                handOver.dryRun();
+                return "After the hand-over, this cluster refuses all clients. No write is lost. It"
                         + " cannot see its standby: check that `quorate standby status` shows no"
                         + " problem there.";
             }

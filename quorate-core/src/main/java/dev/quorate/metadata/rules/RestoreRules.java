@@ -61,7 +61,8 @@ public final class RestoreRules {
     }
 
     /// Why the vShards cannot be closed now; null if they can.
-    static @Nullable String refusalOfBeginning(Map<String, String> settings, VShardMoves moves) {
+    public static @Nullable String refusalOfBeginning(
+            Map<String, String> settings, VShardMoves moves) {
         RestoreState present = RestoreState.in(settings);
         if (present != null) {
             return present.refusal();

@@ -6,6 +6,7 @@ import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.metadata.rules.RestoreRules;
 import dev.quorate.node.ClosedShards;
 import dev.quorate.node.ClosedStates;
 import dev.quorate.node.archive.ArchiveDrain;
@@ -21,10 +22,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Methods block, and throw [WholeState.Failed] or [BackupFailed] with the cause. Thread-safe.
 public record HandOver(StandbyHost host, ArchiveTiming timing) {
-    /// Checks that a hand-over can begin, or has begun.
+    /// Fails where [#begin] would, but changes nothing.
+    public void dryRun() {
+        MetadataView view = host.state().closedStates().confirmedView();
+        String refusal = RestoreRules.refusalOfBeginning(view.settings(), view.vshardMoves());
+        if (refusal != null && ClosedState.in(view) == null) {
+            throw new BackupFailed(refusal);
+        }
+        var _ = check();
+    }
+
+    /// Checks that the archive allows a hand-over, or that one has begun.
     ///
     /// @return the state of one that has
-    public @Nullable HandOverState check() {
+    private @Nullable HandOverState check() {
         MetadataView view = host.state().closedStates().confirmedView();
         StandbyCommands.requireVersion(view);
         ClosedState closed = ClosedState.in(view);

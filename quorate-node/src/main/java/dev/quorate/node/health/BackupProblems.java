@@ -213,8 +213,8 @@ public final class BackupProblems {
                                 report.id(),
                                 "%s could not take over the archive or the backups: %s"
                                         .formatted(report.id(), ended(jobs.archiveProblem())),
-                                "Give that node the credentials and the key file, as the others"
-                                        + " have them."));
+                                "Check that this node reaches the other nodes and the location,"
+                                        + " with any credentials and key file that they have."));
             }
         }
     }

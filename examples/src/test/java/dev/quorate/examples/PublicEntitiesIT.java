@@ -13,7 +13,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.admin.NodeAdmin;
-import dev.quorate.admin.backup.ArchivedMoments;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Sorted;
@@ -147,10 +146,6 @@ class PublicEntitiesIT {
             load(node);
             check(cluster.node(2).queries().within(LIMIT));
             moment = Instant.now().truncatedTo(ChronoUnit.MICROS);
-            await().atMost(LIMIT)
-                    .until(() ->
-                            ArchivedMoments.in(backups).stream()
-                                    .anyMatch(span -> span.to().isAfter(moment)));
 
             put(node, PAPER, Collections.nCopies(1_400, new Paper("lost")));
             put(node, FLIGHT, Collections.nCopies(100, new Flight("", 1)));

@@ -230,11 +230,14 @@ public final class IndexedItems {
                                         .indexed("colour", "price", "notes"));
         program.atStart = usual -> changesClass ? other : usual;
         files.hasOtherHelper = true;
+        files.identity = "other";
         startsOtherCode = true; // also on other nodes, if they crash meanwhile
         program.restart(node, () -> {});
         program.cluster.simulation().run(Duration.ofSeconds(6));
         program.atStart = UnaryOperator.identity();
         files.hasOtherHelper = false;
+        // a comparison in the background would hide that the change of a class is missed
+        files.identity = changesClass ? "other" : "usual";
         startsOtherCode = false;
         files.harmed.addAll(withOtherCode); // so that they may report repairs
         for (NodeId changedNode : withOtherCode) {

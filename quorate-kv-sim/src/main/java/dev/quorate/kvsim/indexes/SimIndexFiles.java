@@ -40,6 +40,9 @@ final class SimIndexFiles {
     /// Whether the process that starts next has that helper.
     boolean hasOtherHelper;
 
+    /// The [IndexEnvironment#program] of the process that starts next.
+    String identity = "usual";
+
     private final SimEntities program;
     private final Prng random;
     private final IndexEnvironment.Pace pace;
@@ -62,10 +65,11 @@ final class SimIndexFiles {
         Map<GroupId, Directory> disk = disks.computeIfAbsent(process.id, _ -> new TreeMap<>());
         disk.replaceAll((_, files) -> afterCrash(process.id, files));
         boolean isOther = hasOtherHelper;
+        String ownIdentity = identity;
         return new IndexEnvironment() {
             @Override
             public String program() {
-                return isOther ? "other" : "usual";
+                return ownIdentity;
             }
 
             @Override

@@ -42,6 +42,8 @@ abstract class RedissonCases {
                                 .toArray(String[]::new))
                 // replicas may lag
                 .setReadMode(ReadMode.MASTER)
+                // the default retries may end before the next scan finds a restarted node
+                .setRetryAttempts(20)
                 .setTimeout(10_000);
         redisson = Redisson.create(config);
     }

@@ -51,41 +51,41 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- date of the files in archives, so that equal sources give equal archives -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <assertj.version>3.27.3</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <assertj.version>3.27.7</assertj.version>
+    <archunit.version>1.5.1</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <datasketches.version>9.1.0</datasketches.version>
-    <duckdb.version>1.5.6.0</duckdb.version>
-    <errorprone.version>2.52.0</errorprone.version>
+    <duckdb.version>2.0.1.0</duckdb.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
-    <jackson3.version>3.1.8</jackson3.version>
-    <japicmp.version>0.24.2</japicmp.version>
-    <jctools.version>4.0.5</jctools.version>
-    <jedis.version>6.0.0</jedis.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson3.version>3.3.1</jackson3.version>
+    <japicmp.version>1.1.0</japicmp.version>
+    <jctools.version>4.0.7</jctools.version>
+    <jedis.version>8.0.2</jedis.version>
     <jgrapht.version>1.5.3</jgrapht.version>
     <jimfs.version>1.3.2</jimfs.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jts.version>1.20.0</jts.version>
-    <kotlin.version>2.3.21</kotlin.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <lombok.version>1.18.48</lombok.version>
     <junit.version>6.1.3</junit.version>
-    <lettuce.version>6.8.1.RELEASE</lettuce.version>
-    <logback.version>1.6.8</logback.version>
-    <lucene.version>10.6.0</lucene.version>
-    <micrometer.version>1.16.9</micrometer.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <logback.version>1.6.10</logback.version>
+    <lucene.version>10.6.1</lucene.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
     <redis-replicator.version>3.11.0</redis-replicator.version>
-    <redisson.version>3.52.0</redisson.version>
-    <roaring.version>1.6.30</roaring.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <redisson.version>4.9.0</redisson.version>
+    <roaring.version>2.0.0</roaring.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <spring-session.version>4.0.6</spring-session.version>
+    <spring-session.version>4.2.0</spring-session.version>
     <tpch.version>1.4</tpch.version>
     <!-- flags every JVM of ours runs with: native QUIC and RocksDB need native access -->
     <jvm.native>--enable-native-access=ALL-UNNAMED</jvm.native>
@@ -99,6 +99,9 @@
     <javadoc.substitute>none</javadoc.substitute>
     <!-- the archives and packages of quorate-app; the profiles `full` and `release` make them -->
     <archives.phase>none</archives.phase>
+    <!-- Failsafe does not read -DskipTests itself -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <!-- The first tier of tests, and its sizes; the profile `full` has the second. -->
     <tests.tags>!full</tests.tags>
     <service.seeds>3</service.seeds>
@@ -193,13 +196,12 @@
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <!-- 3.0.2: later ones hand modular jars to Maven's own JDK, and 17 cannot read Java 25 descriptors -->
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.0.2</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-help-plugin</artifactId><version>3.5.2</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-help-plugin</artifactId><version>3.6.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version>
           <executions>
             <execution>
               <!-- jar and target/lib together are what the `quorate` script runs -->
@@ -216,9 +218,10 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <configuration>
             <fork>true</fork>
+            <executable>${java.home}/bin/javac</executable>
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <!-- a process per module: its own compiling by the second compiler would never pay -->
@@ -246,11 +249,9 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
-            <!-- One test process per module: with more, Surefire loads the test classes into Maven's
-                 own JVM, which may be older than they are. Modules run side by side instead, see
-                 .mvn/maven.config. -->
+            <!-- One test process per module: modules run side by side, see .mvn/maven.config. -->
             <forkCount>1</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
@@ -270,7 +271,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
@@ -291,20 +292,19 @@
             </execution>
           </executions>
         </plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
-        <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.14</version></plugin>
-        <plugin><groupId>io.github.zlika</groupId><artifactId>reproducible-build-maven-plugin</artifactId><version>0.17</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.4.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
+        <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.15</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
         </plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <googleJavaFormat>
@@ -337,22 +337,35 @@
           </execution>
         </executions>
       </plugin>
-      <!-- `mvn verify` works when Maven itself runs on JDK 17: the toolchain finds JDK 25 -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
         <executions>
           <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
+            <goals><goal>enforce</goal></goals>
             <configuration>
-              <version>[25,)</version>
-              <discoverToolchains>true</discoverToolchains>
-              <!-- also for Maven's own JDK, or the steps that run `java` would take that of the PATH -->
-              <useJdk>Never</useJdk>
+              <rules>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Quorate needs JDK 25 or later, and Maven runs on ${java.version}. Set JAVA_HOME to a JDK 25.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Quorate needs Maven 3.10 or later, and this is ${maven.version}. Install it from https://maven.apache.org.</message>
+                </requireMavenVersion>
+              </rules>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>validate</phase>
+            <goals><goal>check</goal></goals>
           </execution>
         </executions>
       </plugin>
@@ -404,21 +417,6 @@
       </properties>
       <build>
         <plugins>
-          <plugin>
-            <groupId>io.github.zlika</groupId>
-            <artifactId>reproducible-build-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- our version of the jar plugin ignores project.build.outputTimestamp -->
-                <id>own-jar</id>
-                <goals><goal>strip-jar</goal></goals>
-                <phase>package</phase>
-                <configuration>
-                  <includes><include>${project.build.finalName}\.jar</include></includes>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
@@ -518,7 +516,7 @@
               <additionalDependencies>
                 <additionalDependency><groupId>${project.groupId}</groupId><artifactId>${project.artifactId}</artifactId><version>${project.version}</version></additionalDependency>
               </additionalDependencies>
-              <!-- Maven's own JDK may be too old to read the module descriptors -->
+              <!-- the API is a list of files, without the module descriptors -->
               <legacyMode>true</legacyMode>
               <quiet>true</quiet>
               <jarOutputDirectory>${project.build.directory}/attached</jarOutputDirectory>
@@ -526,25 +524,6 @@
             </configuration>
             <executions>
               <execution><goals><goal>jar</goal></goals></execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- the formatter needs Maven itself on JDK 21 or later -->
-      <id>format</id>
-      <activation><jdk>[21,)</jdk></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <phase>validate</phase>
-                <goals><goal>check</goal></goals>
-              </execution>
             </executions>
           </plugin>
         </plugins>

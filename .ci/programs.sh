@@ -11,7 +11,6 @@ command -v redis-server >/dev/null || missing+=(redis-server)
 command -v prometheus-redis-exporter >/dev/null || missing+=(prometheus-redis-exporter)
 command -v promtool >/dev/null || missing+=(prometheus)
 command -v sidekiq >/dev/null || missing+=(ruby-sidekiq)
-command -v node >/dev/null && command -v npm >/dev/null || missing+=(nodejs npm)
 command -v chromium >/dev/null && command -v chromedriver >/dev/null || missing+=(chromium chromium-driver)
 command -v ip >/dev/null && command -v nft >/dev/null || missing+=(iproute2 nftables)
 compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || command -v postgres >/dev/null || missing+=(postgresql)
@@ -21,6 +20,14 @@ command -v debootstrap >/dev/null && command -v systemd-nspawn >/dev/null || mis
 if [ ${#missing[@]} -gt 0 ]; then
     $sudo apt-get update -q || echo "apt-get update failed; trying the install anyway"
     DEBIAN_FRONTEND=noninteractive $sudo apt-get install -q -y --no-install-recommends "${missing[@]}"
+fi
+
+# Debian has only an old Node.js.
+if [ "$(node -p 'parseInt(process.versions.node) >= 26' 2>/dev/null)" != true ]; then
+    prefix=$PWD/target/programs/nodejs
+    [ -x "$prefix/bin/node" ] || micromamba create -q -y -p "$prefix" -c conda-forge 'nodejs>=26' ||
+        { echo "The full tier needs Node.js 26 or later. Install it, or micromamba." >&2; exit 69; }
+    export PATH=$prefix/bin:$PATH
 fi
 
 # Servers for import and export, separated by colons. Debian has only an old Redis;

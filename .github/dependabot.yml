@@ -8,8 +8,6 @@ updates:
       minor:
         update-types: [minor, patch]
     ignore:
-      # later versions fail when Maven itself runs on JDK 17: see pom.xml
-      - dependency-name: org.apache.maven.plugins:maven-jar-plugin
       # only for building earlier releases
       - dependency-name: io.helidon.*
       - dependency-name: com.dylibso.chicory:*

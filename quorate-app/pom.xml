@@ -223,30 +223,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>io.github.zlika</groupId>
-        <artifactId>reproducible-build-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- equal sources give equal jars; before the class cache, which fits only these files -->
-            <id>program</id>
-            <phase>package</phase>
-            <goals><goal>strip-jar</goal></goals>
-            <configuration>
-              <includes><include>quorate-app-.*\.jar</include></includes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>modules</id>
-            <phase>package</phase>
-            <goals><goal>strip-jar</goal></goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <includes><include>quorate-.*\.jar</include></includes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
@@ -256,7 +232,7 @@
             <phase>package</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>--enable-native-access=ALL-UNNAMED</argument>
@@ -352,7 +328,7 @@
                 <phase>${archives.phase}</phase>
                 <goals><goal>exec</goal></goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <arguments>
                     <argument>-XX:TieredStopAtLevel=1</argument>
                     <argument>-cp</argument>
@@ -368,7 +344,7 @@
                 <phase>${archives.phase}</phase>
                 <goals><goal>exec</goal></goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <arguments>
                     <argument>-XX:TieredStopAtLevel=1</argument>
                     <argument>src/packaging/PackageDocuments.java</argument>

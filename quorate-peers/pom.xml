@@ -13,15 +13,15 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <aeron.version>1.49.3</aeron.version>
+    <aeron.version>1.51.0</aeron.version>
     <curator.version>5.9.0</curator.version>
-    <grpc.version>1.70.0</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <ignite.version>3.1.0</ignite.version>
-    <jetcd.version>0.8.5</jetcd.version>
+    <jetcd.version>0.8.7</jetcd.version>
     <jraft.version>1.4.1</jraft.version>
     <ratis.version>3.3.0</ratis.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
     <!-- the version that SOFAJRaft uses -->
     <rocksdb.version>8.8.1</rocksdb.version>
     <!-- Aeron's buffers -->
@@ -53,7 +53,7 @@
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
-      <version>1.1.10.8</version>
+      <version>1.1.10.13</version>
       <!-- a server of ZooKeeper needs it, and does not declare it -->
       <scope>runtime</scope>
     </dependency>

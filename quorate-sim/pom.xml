@@ -45,7 +45,7 @@
       <!-- another implementation of Raft, to compare ours with -->
       <groupId>io.microraft</groupId>
       <artifactId>microraft</artifactId>
-      <version>0.7</version>
+      <version>0.9</version>
       <scope>test</scope>
       <exclusions>
         <exclusion><groupId>net.ju-n.maven.plugins</groupId><artifactId>checksum-maven-plugin</artifactId></exclusion>

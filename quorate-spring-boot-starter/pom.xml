@@ -15,9 +15,10 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <maven.compiler.parameters>true</maven.compiler.parameters>
+    <!-- compiled against the oldest supported generation; the tests also run with the latest -->
     <shedlock.version>6.10.0</shedlock.version>
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot4.version>4.0.10</spring-boot4.version>
+    <spring-boot4.version>4.2.1</spring-boot4.version>
     <spring-integration.version>6.5.10</spring-integration.version>
   </properties>
 
@@ -65,8 +66,8 @@
               <additionalClasspathDependencies>
                 <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot4.version}</version></dependency>
                 <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-health</artifactId><version>${spring-boot4.version}</version></dependency>
-                <dependency><groupId>org.springframework.integration</groupId><artifactId>spring-integration-core</artifactId><version>7.0.8</version></dependency>
-                <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-spring</artifactId><version>7.2.1</version></dependency>
+                <dependency><groupId>org.springframework.integration</groupId><artifactId>spring-integration-core</artifactId><version>7.2.1</version></dependency>
+                <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-spring</artifactId><version>7.12.0</version></dependency>
               </additionalClasspathDependencies>
             </configuration>
           </execution>

@@ -29,10 +29,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: ./.github/actions/toolchain
         with:
-          distribution: temurin
-          java-version: 25
           # scheduled runs begin with an empty repository, as a newcomer does
           cache: ${{ github.event_name != 'schedule' && 'maven' || '' }}
       - run: mvn -B verify
@@ -49,11 +47,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
+      - uses: ./.github/actions/toolchain
       - run: >-
           mvn -B verify -pl examples -am -Dfast "-Dtest=DurableFilesTest" "-Dit.test=OtherSystemsIT"
           "-Dsurefire.failIfNoSpecifiedTests=false" "-Dfailsafe.failIfNoSpecifiedTests=false"
@@ -72,11 +66,10 @@ jobs:
         with:
           fetch-depth: 0 # earlier releases are built from the history
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: ./.github/actions/toolchain
+      - uses: actions/setup-node@v5
         with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -95,11 +88,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
+      - uses: ./.github/actions/toolchain
       - run: ./build seeds 1h
       - if: ${{ !cancelled() }}
         run: ./build fuzz --seconds 20
@@ -112,11 +101,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
+      - uses: ./.github/actions/toolchain
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.params.SetParams;
 
 /// Applications for one Redis server run on the plain port with their default settings, and see no
 /// error when another node is killed. Each script checks that its jobs or messages arrive once.
@@ -107,7 +108,7 @@ abstract class ApplicationCases {
         try (Jedis client =
                 new Jedis(server.getHost(), server.getPort(), (int) Clusters.READY.toMillis())) {
             client.select(2);
-            client.setex("session", 600, "x");
+            client.set("session", "x", SetParams.setParams().ex(600));
         }
         String address;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

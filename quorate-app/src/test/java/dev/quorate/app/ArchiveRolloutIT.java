@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// An archive that a release of cluster version 4 has begun has no hole through a rollout, its
 /// rollback, and the change to segments.
@@ -66,7 +66,7 @@ class ArchiveRolloutIT {
         try (Fleet one = new Fleet(directory.resolve("one"), 1, 1, 1, Map.of())) {
             one.startAll();
             one.run(1, "restore", first, "--at", moment.toString()).expect(0);
-            try (JedisCluster jedis = one.jedis()) {
+            try (RedisClusterClient jedis = one.jedis()) {
                 assertThat(keys).allMatch(jedis::exists);
             }
         }
@@ -80,7 +80,7 @@ class ArchiveRolloutIT {
 
     /// Writes some keys, and waits until the archive has them.
     private Instant archive(Fleet fleet, Path backups) {
-        try (JedisCluster jedis = Clusters.jedis(fleet.ready())) {
+        try (RedisClusterClient jedis = Clusters.jedis(fleet.ready())) {
             for (int i = 0; i < 10; i++) {
                 keys.add("key" + keys.size());
                 await("a write")

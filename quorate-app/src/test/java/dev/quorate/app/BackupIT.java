@@ -29,9 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisBroadcastException;
 import redis.clients.jedis.exceptions.JedisException;
+import redis.clients.jedis.params.SetParams;
 
 /// A backup under load contains one moment of all groups, and is restored into a smaller cluster;
 /// so is any moment after it, from the archived changes.
@@ -65,11 +66,11 @@ class BackupIT {
         try (Fleet fleet = new Fleet(directory.resolve("three"), 3, 2, GROUPS, Map.of())) {
             fleet.startAll();
             String home = fleet.home(2).toString();
-            try (JedisCluster jedis = fleet.jedis();
+            try (RedisClusterClient jedis = fleet.jedis();
                     ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
                 jedis.set("old", "value");
                 jedis.setrange("{s}large", LARGE_BYTES - 1, "x");
-                jedis.setex("short", 3600, "value");
+                jedis.set("short", "value", SetParams.setParams().ex(3600));
                 jedis.hset("hash", Map.of("field", "1", "other", "2"));
                 for (int writer = 0; writer < WRITERS; writer++) {
                     int own = writer;
@@ -147,7 +148,7 @@ class BackupIT {
             assertThat(run(0, "restore", backups.toString(), "--at", at, "--dir", home))
                     .contains("The state of " + at + " is restored");
             int present = 0;
-            try (JedisCluster jedis = fleet.jedis()) {
+            try (RedisClusterClient jedis = fleet.jedis()) {
                 assertThat(jedis.ttl("short")).isBetween(1L, 3600L);
                 assertThat(jedis.hgetAll("hash")).hasSize(2);
                 assertThat(jedis.strlen("{s}large")).isEqualTo(LARGE_BYTES);
@@ -173,7 +174,7 @@ class BackupIT {
     }
 
     /// Appends to a list and sets a string, in one script.
-    private void runScripts(JedisCluster jedis) {
+    private void runScripts(RedisClusterClient jedis) {
         String script =
                 "redis.call('set', KEYS[2], redis.call('rpush', KEYS[1], ARGV[1]) - 1) return 1";
         for (int i = 0; !stopped.get(); i++) {
@@ -195,7 +196,7 @@ class BackupIT {
     }
 
     /// Each write depends on the one before, and on the latest of the next writer.
-    private void write(JedisCluster jedis, int writer) {
+    private void write(RedisClusterClient jedis, int writer) {
         int next = (writer + 1) % WRITERS;
         for (int i = 0; !stopped.get(); i++) {
             String seen = Integer.toString(acknowledged.get(next));
@@ -209,7 +210,7 @@ class BackupIT {
         }
     }
 
-    private static boolean set(JedisCluster jedis, String key, String value) {
+    private static boolean set(RedisClusterClient jedis, String key, String value) {
         try {
             jedis.set(key, value);
             return true;
@@ -234,7 +235,7 @@ class BackupIT {
                     .contains("With --at: any moment from ");
             assertThat(run(0, "restore", backup.toString(), "--dir", home))
                     .contains("that you have revoked since");
-            try (JedisCluster jedis = fleet.jedis()) {
+            try (RedisClusterClient jedis = fleet.jedis()) {
                 assertThat(jedis.get("old")).isEqualTo("value");
                 assertThat(jedis.ttl("short")).isBetween(1L, 3600L);
                 assertThat(jedis.hgetAll("hash")).hasSize(2);
@@ -248,7 +249,7 @@ class BackupIT {
     }
 
     /// Each writer's keys are there up to some number, with all on which they depend.
-    private void isOneMoment(JedisCluster jedis, int[] before) {
+    private void isOneMoment(RedisClusterClient jedis, int[] before) {
         int[] present = new int[WRITERS];
         for (int writer = 0; writer < WRITERS; writer++) {
             String prefix = "w" + writer + ":";
@@ -303,13 +304,13 @@ class BackupIT {
 
     /// The client waits longer than the nodes do, so that every error is one of their replies.
     private static void deleteAllKeys(Fleet fleet) {
-        try (JedisCluster jedis = fleet.jedis(Clusters.READY)) {
+        try (RedisClusterClient jedis = fleet.jedis(Clusters.READY)) {
             await("all keys are deleted").atMost(Clusters.READY).until(() -> flush(jedis));
         }
     }
 
     /// @return false if the outcome is unknown, because a group has changed its leader meanwhile
-    private static boolean flush(JedisCluster jedis) {
+    private static boolean flush(RedisClusterClient jedis) {
         try {
             return jedis.flushAll().equals("OK");
         } catch (JedisBroadcastException failure) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// Invalid input at all ports of a node. The node must refuse it, report the reason, and keep
 /// serving requests.
@@ -57,7 +57,7 @@ class BadInputIT {
 
     @AfterEach
     void verifyThatAllNodesStillServe() throws IOException {
-        try (JedisCluster jedis = Clusters.jedis(dev.ready())) {
+        try (RedisClusterClient jedis = Clusters.jedis(dev.ready())) {
             for (int i = 0; i < 20; i++) {
                 assertThat(jedis.set("after:" + i, "fine")).isEqualTo("OK");
                 assertThat(jedis.get("after:" + i)).isEqualTo("fine");
@@ -119,7 +119,7 @@ class BadInputIT {
         for (ReadyFile.Node node : dev.ready().nodes()) {
             assertThat(sendTcp(address(node.redis()), request)).startsWith("-");
         }
-        try (JedisCluster jedis = Clusters.jedis(dev.ready())) {
+        try (RedisClusterClient jedis = Clusters.jedis(dev.ready())) {
             assertThat(jedis.get("huge")).isNull();
         }
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// A node that was stopped for a long time catches up from snapshots, because the others have
 /// deleted the log entries that it needs. The snapshots are larger than its heap, and clients
@@ -60,7 +60,7 @@ class CatchUpIT {
     void transferContinuesAfterReceiverAndSenderWereKilled() throws Exception {
         try (Fleet fleet = new Fleet(directory, 1, settings("4MiB"))) {
             fleet.startAll();
-            try (JedisCluster jedis = fleet.jedis()) {
+            try (RedisClusterClient jedis = fleet.jedis()) {
                 long lastIndex = fleet.group(1, 1).lastIndex();
                 fleet.kill(STOPPED);
                 fill(jedis, KILLED_MIB);
@@ -99,7 +99,7 @@ class CatchUpIT {
     void nodeCatchesUpFromSnapshotsWithASmallHeap() throws Exception {
         try (Fleet fleet = new Fleet(directory, GROUPS, settings("64MiB"))) {
             fleet.startAll();
-            try (JedisCluster jedis = fleet.jedis()) {
+            try (RedisClusterClient jedis = fleet.jedis()) {
                 long lastIndex = fleet.group(1, GROUPS).lastIndex();
                 fleet.kill(STOPPED);
                 long start = System.nanoTime();
@@ -169,11 +169,11 @@ class CatchUpIT {
         }
     }
 
-    private static void fill(JedisCluster jedis, int mib) throws Exception {
+    private static void fill(RedisClusterClient jedis, int mib) throws Exception {
         forEachKey(mib, key -> "OK".equals(jedis.set(key, valueOf(key))));
     }
 
-    private static void assertFilled(JedisCluster jedis, int mib) throws Exception {
+    private static void assertFilled(RedisClusterClient jedis, int mib) throws Exception {
         forEachKey(mib, key -> valueOf(key).equals(jedis.get(key)));
     }
 

@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// A row that was changed on one stopped replica is found, reported and repaired.
 @Tag("full")
@@ -50,7 +50,7 @@ class CheckIT {
     void theMinorityRebuildsTheOthersWhileClientsWrite() throws Exception {
         try (Fleet fleet = new Fleet(directory, GROUPS, Map.of())) {
             fleet.startAll();
-            try (JedisCluster jedis = Clusters.jedis(fleet.ready())) {
+            try (RedisClusterClient jedis = Clusters.jedis(fleet.ready())) {
                 jedis.set(KEY, OLD);
                 assertThat(fleet.run(1, "check").expect(0)).contains("The replicas are equal.");
                 assertThat(fleet.run(1, "check", "--repair", "--from", "3").errors())

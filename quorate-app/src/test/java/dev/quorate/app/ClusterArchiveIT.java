@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// The archive has no hole while groups are split and merged and the node that writes it is killed.
@@ -45,7 +45,7 @@ class ClusterArchiveIT {
         try (Fleet fleet = new Fleet(directory.resolve("three"), 2, Map.of())) {
             fleet.startAll();
             run(fleet, 1, "backup", backups.toString(), "--continuous");
-            try (JedisCluster jedis = fleet.jedis();
+            try (RedisClusterClient jedis = fleet.jedis();
                     ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
                 IntStream.range(0, WRITERS)
                         .forEach(writer -> writers.execute(() -> write(jedis, writer)));
@@ -75,7 +75,7 @@ class ClusterArchiveIT {
         try (Fleet fleet = new Fleet(directory.resolve("one"), 1, 1, 1, Map.of())) {
             fleet.startAll();
             run(fleet, 1, "restore", backups.toString(), "--at", moment.toString());
-            try (JedisCluster jedis = fleet.jedis()) {
+            try (RedisClusterClient jedis = fleet.jedis()) {
                 assertThat(acknowledged.keySet())
                         .filteredOn(
                                 key -> acknowledged.get(key).isBefore(moment) && !jedis.exists(key))
@@ -113,7 +113,7 @@ class ClusterArchiveIT {
         return Instant.now().truncatedTo(ChronoUnit.MICROS);
     }
 
-    private void write(JedisCluster jedis, int writer) {
+    private void write(RedisClusterClient jedis, int writer) {
         for (long i = 0; !isStopped.get(); i++) {
             try {
                 jedis.set(writer + ":" + i, "value");

@@ -21,7 +21,8 @@ import java.util.concurrent.TimeUnit;
 import redis.clients.jedis.ConnectionPoolConfig;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.RedisClusterClient;
 
 /// Common functions of tests with node processes. Time limits are long, because the machine may be
 /// busy.
@@ -40,27 +41,27 @@ final class Clusters {
         return DevProcess.start(directory, READY, options);
     }
 
-    static JedisCluster jedis(ReadyFile ready) {
+    static RedisClusterClient jedis(ReadyFile ready) {
         return jedis(ready, ATTEMPTS, TIMEOUT);
     }
 
     /// A client that reports failures without a pause: below three attempts, Jedis does not wait
     /// between them.
-    static JedisCluster failFastJedis(ReadyFile ready) {
+    static RedisClusterClient failFastJedis(ReadyFile ready) {
         return failFastJedis(ready, TIMEOUT);
     }
 
     /// @param timeout of each request
-    static JedisCluster failFastJedis(ReadyFile ready, Duration timeout) {
+    static RedisClusterClient failFastJedis(ReadyFile ready, Duration timeout) {
         return jedis(ready, 2, timeout);
     }
 
     /// A client that sends every command once, because a repeated command may take effect twice.
-    static JedisCluster singleAttemptJedis(ReadyFile ready, Duration timeout) {
+    static RedisClusterClient singleAttemptJedis(ReadyFile ready, Duration timeout) {
         return jedis(ready, 1, timeout);
     }
 
-    private static JedisCluster jedis(ReadyFile ready, int attempts, Duration timeout) {
+    private static RedisClusterClient jedis(ReadyFile ready, int attempts, Duration timeout) {
         Set<HostAndPort> nodes = new HashSet<>();
         for (ReadyFile.Node node : ready.nodes()) {
             nodes.add(HostAndPort.from(node.redis()));
@@ -68,14 +69,22 @@ final class Clusters {
         ConnectionPoolConfig pool = new ConnectionPoolConfig();
         pool.setMaxTotal(CONNECTIONS_MAX);
         pool.setMaxIdle(CONNECTIONS_MAX);
-        return new JedisCluster(
-                nodes,
-                DefaultJedisClientConfig.builder()
-                        .connectionTimeoutMillis((int) timeout.toMillis())
-                        .socketTimeoutMillis((int) timeout.toMillis())
-                        .build(),
-                attempts,
-                pool);
+        return RedisClusterClient.builder()
+                .nodes(nodes)
+                .clientConfig(
+                        DefaultJedisClientConfig.builder()
+                                .connectionTimeoutMillis((int) timeout.toMillis())
+                                .socketTimeoutMillis((int) timeout.toMillis())
+                                .build())
+                .maxAttempts(attempts)
+                .maxTotalRetriesDuration(timeout.multipliedBy(attempts))
+                .poolConfig(pool)
+                .build();
+    }
+
+    /// A pooled client without support for Redis Cluster.
+    static RedisClient plainJedis(HostAndPort address) {
+        return RedisClient.create(address);
     }
 
     /// A key that belongs to a group.
@@ -121,7 +130,7 @@ final class Clusters {
     }
 
     /// A client for requests that take long.
-    static JedisCluster jedis(ReadyFile ready, Duration timeout) {
+    static RedisClusterClient jedis(ReadyFile ready, Duration timeout) {
         return jedis(ready, ATTEMPTS, timeout);
     }
 }

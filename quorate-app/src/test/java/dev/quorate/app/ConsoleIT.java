@@ -41,7 +41,7 @@ import redis.clients.jedis.ClusterPipeline;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// The console of a real cluster in a browser. Images of the pages are in `target/screenshots`.
 @Tag("full")
@@ -128,7 +128,7 @@ class ConsoleIT {
 
     /// Writes and reads on all nodes until a condition holds.
     private static void use(ReadyFile ready, Callable<Boolean> isEnough) {
-        try (JedisCluster jedis = Clusters.jedis(ready)) {
+        try (RedisClusterClient jedis = Clusters.jedis(ready)) {
             await("the history has the load")
                     .atMost(Clusters.READY)
                     .until(() -> {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// Kills nodes with `kill -9` at random times while clients write. No acknowledged write may be
 /// lost, the cluster must continue, and the histories of clients with common keys must be
@@ -54,8 +54,9 @@ class CrashIT {
         print(rounds + " rounds, -Dtest.seed=" + seed + ", in " + directory);
         try (Fleet fleet = new Fleet(directory, GROUPS, Map.of("links.udp-payload", "8900"))) {
             fleet.startAll();
-            try (JedisCluster jedis = fleet.jedis();
-                    JedisCluster singleAttempt = fleet.singleAttemptJedis(Duration.ofSeconds(2));
+            try (RedisClusterClient jedis = fleet.jedis();
+                    RedisClusterClient singleAttempt =
+                            fleet.singleAttemptJedis(Duration.ofSeconds(2));
                     HotKeys hot = new HotKeys(singleAttempt);
                     Writers writers = new Writers(jedis, "crash", WRITERS, 16, BETWEEN_WRITES)) {
                 int node = 1 + random.nextInt(Fleet.NODES);
@@ -82,7 +83,8 @@ class CrashIT {
         }
     }
 
-    private void killOne(Fleet fleet, int node, JedisCluster jedis, Writers writers, int round)
+    private void killOne(
+            Fleet fleet, int node, RedisClusterClient jedis, Writers writers, int round)
             throws Exception {
         waitRandomly(fleet, node, IDLE_MILLIS_MAX);
         fleet.kill(node);
@@ -141,7 +143,7 @@ class CrashIT {
     ///
     /// @return the milliseconds until then, by group
     private static ConcurrentSkipListMap<Integer, Long> awaitEveryGroupWritable(
-            JedisCluster jedis, int round) throws Exception {
+            RedisClusterClient jedis, int round) throws Exception {
         ConcurrentSkipListMap<Integer, Long> millis = new ConcurrentSkipListMap<>();
         long start = System.nanoTime();
         List<Future<?>> probes = new ArrayList<>();

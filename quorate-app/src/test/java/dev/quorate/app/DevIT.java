@@ -24,7 +24,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// Tests of `quorate dev`, the first command of the README.
 @Tag("full")
@@ -44,7 +44,7 @@ class DevIT {
             assertThat(dev.printed())
                     .contains(
                             "redis-cli -p", "redis-cli -c -p", "status", "kill -9", "start --dir");
-            try (JedisCluster jedis = Clusters.jedis(ready)) {
+            try (RedisClusterClient jedis = Clusters.jedis(ready)) {
                 jedis.set("kept", "yes");
             }
             verifyAdminInterface(ready.nodes().getFirst());
@@ -83,7 +83,7 @@ class DevIT {
 
         // data and ports are the same after a restart
         try (DevProcess dev = Clusters.start(home);
-                JedisCluster jedis = Clusters.jedis(dev.ready())) {
+                RedisClusterClient jedis = Clusters.jedis(dev.ready())) {
             assertThat(dev.ready().clusterId()).isEqualTo(ready.clusterId());
             assertThat(dev.ready().nodes().getFirst().redis())
                     .isEqualTo(ready.nodes().getFirst().redis());

@@ -30,7 +30,7 @@ import picocli.CommandLine;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// Slow commands, and the files for bug reports, of a running cluster.
 @Tag("full")
@@ -52,7 +52,7 @@ class DiagnosisIT {
                     jedis.auth("clerk", PASSWORD);
                 }
             }
-            try (JedisCluster jedis = Clusters.jedis(ready)) {
+            try (RedisClusterClient jedis = Clusters.jedis(ready)) {
                 for (int i = 0; i < 20; i++) {
                     jedis.set("key-" + i, VALUE);
                 }

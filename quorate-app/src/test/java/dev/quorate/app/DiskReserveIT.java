@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// Clients fill the disks of real nodes with their data (ADR 77).
@@ -56,7 +56,7 @@ class DiskReserveIT {
         }
         try (Fleet fleet = new Fleet(directory, 2, SETTINGS)) {
             fleet.startAll();
-            try (JedisCluster jedis = fleet.jedis(Duration.ofSeconds(30))) {
+            try (RedisClusterClient jedis = fleet.jedis(Duration.ofSeconds(30))) {
                 // when the disks are filled, until nothing more can be reclaimed
                 await("writes are refused for good")
                         .atMost(LIMIT)
@@ -93,7 +93,7 @@ class DiskReserveIT {
         mounted.add(SmallFileSystem.mount(directory.resolve("n1"), 100));
         try (Fleet fleet = new Fleet(directory, 5, 3, 5, SETTINGS)) {
             fleet.startAll();
-            try (JedisCluster jedis = fleet.jedis(Duration.ofSeconds(30))) {
+            try (RedisClusterClient jedis = fleet.jedis(Duration.ofSeconds(30))) {
                 await("node 1 falls behind")
                         .atMost(LIMIT)
                         .until(() -> {
@@ -117,7 +117,7 @@ class DiskReserveIT {
     }
 
     /// Writes new keys until one is refused for lack of space, and returns their number.
-    private int fill(JedisCluster jedis, int most) {
+    private int fill(RedisClusterClient jedis, int most) {
         for (int done = 0; done < most; done++) {
             try {
                 jedis.set(key(written), value(written));
@@ -136,7 +136,7 @@ class DiskReserveIT {
         return most;
     }
 
-    private static void requireKept(JedisCluster jedis, int keys) {
+    private static void requireKept(RedisClusterClient jedis, int keys) {
         for (int key = 0; key < keys; key++) {
             assertThat(jedis.get(key(key))).isEqualTo(value(key));
         }

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// Five node processes detect the end of one of them, and its restart.
 @Tag("full")
@@ -30,7 +30,7 @@ class FiveNodesIT {
         try (DevProcess dev =
                         Clusters.start(
                                 directory, "--nodes", "5", "--groups", "6", "--engine", "memory");
-                JedisCluster jedis = Clusters.jedis(dev.ready())) {
+                RedisClusterClient jedis = Clusters.jedis(dev.ready())) {
             List<ReadyFile.Node> nodes = dev.ready().nodes();
             assertThat(nodes).hasSize(5);
             ReadyFile.Node killed = nodes.getLast();
@@ -71,7 +71,7 @@ class FiveNodesIT {
                 Map.of("engine.kind", "memory", "placement.replace-after", "20s");
         try (Fleet fleet = new Fleet(directory, 5, 3, 6, settings)) {
             fleet.startAll();
-            try (JedisCluster jedis = Clusters.jedis(fleet.ready());
+            try (RedisClusterClient jedis = Clusters.jedis(fleet.ready());
                     Load load = new Load(jedis, "replaced:", 4)) {
                 load.awaitMore(50);
                 assertThat(fleet.report(5).groups())

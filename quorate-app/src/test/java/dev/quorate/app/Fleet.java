@@ -24,7 +24,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// A cluster of node processes, usually three, which tests start, kill and configure individually.
 final class Fleet implements AutoCloseable {
@@ -209,17 +209,17 @@ final class Fleet implements AutoCloseable {
         return new ReadyFile("", "", nodes);
     }
 
-    JedisCluster jedis() {
+    RedisClusterClient jedis() {
         return Clusters.failFastJedis(ready());
     }
 
     /// @param timeout of each request
-    JedisCluster jedis(Duration timeout) {
+    RedisClusterClient jedis(Duration timeout) {
         return Clusters.failFastJedis(ready(), timeout);
     }
 
     /// A client that sends each command once, for recorded histories.
-    JedisCluster singleAttemptJedis(Duration timeout) {
+    RedisClusterClient singleAttemptJedis(Duration timeout) {
         return Clusters.singleAttemptJedis(ready(), timeout);
     }
 

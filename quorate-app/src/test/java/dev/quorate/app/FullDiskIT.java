@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// The disk of one node is full. The node must keep running, the cluster must continue, and the
 /// node must recover when there is space again (rule R8). If no small file system can be mounted,
@@ -90,7 +90,7 @@ class FullDiskIT {
                                         QUOTA_MIB + "MiB",
                                         "apply.flush-every",
                                         full.flushEvery));
-                JedisCluster jedis = cluster(fleet)) {
+                RedisClusterClient jedis = cluster(fleet)) {
             Path ballast = place.resolve("ballast");
             if (small == null) {
                 fillQuota(ballast);
@@ -153,7 +153,7 @@ class FullDiskIT {
         }
     }
 
-    private static JedisCluster cluster(Fleet fleet) throws IOException {
+    private static RedisClusterClient cluster(Fleet fleet) throws IOException {
         fleet.startAll();
         return fleet.jedis();
     }

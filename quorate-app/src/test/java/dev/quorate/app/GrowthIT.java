@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// Nodes join, leave and are replaced while clients write, with the commands that operators use.
 /// The joining node is killed several times. No acknowledged write may be lost.
@@ -72,7 +72,7 @@ class GrowthIT {
         try (DevProcess dev =
                         Clusters.start(
                                 home, "--groups", Integer.toString(GROUPS), "--engine", "memory");
-                JedisCluster jedis = Clusters.jedis(dev.ready());
+                RedisClusterClient jedis = Clusters.jedis(dev.ready());
                 Load load = new Load(jedis, "growth:", 4);
                 AdminClient client = new AdminClient()) {
             List<ReadyFile.Node> founders = dev.ready().nodes();

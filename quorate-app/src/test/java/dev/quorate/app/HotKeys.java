@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.params.SetParams;
 
@@ -55,7 +55,7 @@ final class HotKeys implements AutoCloseable {
             return before
             """;
 
-    private final JedisCluster jedis;
+    private final RedisClusterClient jedis;
     private final Map<String, Queue<Operation>> histories = new ConcurrentSkipListMap<>();
     private final AtomicLong started = new AtomicLong();
     private final AtomicLong answered = new AtomicLong();
@@ -63,7 +63,7 @@ final class HotKeys implements AutoCloseable {
     private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
 
     /// @param jedis sends each command once, because a repeated command may take effect twice
-    HotKeys(JedisCluster jedis) {
+    HotKeys(RedisClusterClient jedis) {
         this.jedis = jedis;
         for (int i = 0; i < CLIENTS; i++) {
             Random random = new Random(i);

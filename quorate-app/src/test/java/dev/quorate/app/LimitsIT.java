@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.Transaction;
 import redis.clients.jedis.exceptions.JedisException;
 
@@ -37,7 +37,7 @@ class LimitsIT {
 
     @TempDir private static Path directory;
     private static DevProcess dev;
-    private static JedisCluster jedis;
+    private static RedisClusterClient jedis;
     private static String plainAddress;
 
     @BeforeAll

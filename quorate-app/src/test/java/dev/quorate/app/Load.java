@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// Clients that write new keys until they are stopped, and record which writes were acknowledged.
@@ -27,7 +27,7 @@ final class Load implements AutoCloseable {
     // leaves processor time for the nodes, and for other tests
     private static final Duration BETWEEN = Duration.ofMillis(50);
 
-    private final JedisCluster jedis;
+    private final RedisClusterClient jedis;
     private final Duration between;
     private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
     private final Queue<String> failed = new ConcurrentLinkedQueue<>();
@@ -37,12 +37,12 @@ final class Load implements AutoCloseable {
     private final ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor();
 
     /// Clients that pause between two writes.
-    Load(JedisCluster jedis, String prefix, int writers) {
+    Load(RedisClusterClient jedis, String prefix, int writers) {
         this(jedis, prefix, writers, BETWEEN);
     }
 
     /// @param between pause of each client between two writes
-    Load(JedisCluster jedis, String prefix, int writers, Duration between) {
+    Load(RedisClusterClient jedis, String prefix, int writers, Duration between) {
         this.jedis = jedis;
         this.between = between;
         for (int writer = 0; writer < writers; writer++) {

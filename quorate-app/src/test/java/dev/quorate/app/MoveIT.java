@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// A vShard with much data moves to another group and back while clients write to it. Set
 /// `move.mib` for another size. How long writes were paused is in the log, and not checked: it
@@ -48,7 +48,7 @@ class MoveIT {
     @Test
     void aLargeVShardMovesWhileClientsWriteToIt() throws Exception {
         try (DevProcess dev = Clusters.start(directory.resolve("cluster"), "--groups", "2");
-                JedisCluster jedis = Clusters.jedis(dev.ready());
+                RedisClusterClient jedis = Clusters.jedis(dev.ready());
                 AdminClient client = new AdminClient()) {
             fill(jedis);
             try (Load load = new Load(jedis, PREFIX, 4)) {
@@ -81,7 +81,7 @@ class MoveIT {
     @Test
     void manySmallVShardsLeaveAGroupOnABusyMachine() throws Exception {
         try (DevProcess dev = Clusters.start(directory.resolve("busy"), "--groups", "2");
-                JedisCluster jedis = Clusters.jedis(dev.ready());
+                RedisClusterClient jedis = Clusters.jedis(dev.ready());
                 AdminClient client = new AdminClient()) {
             try (Load load = new Load(jedis, "busy", WRITERS, Duration.ZERO)) {
                 load.awaitMore(5_000);
@@ -106,7 +106,7 @@ class MoveIT {
         }
     }
 
-    private static void fill(JedisCluster jedis) throws Exception {
+    private static void fill(RedisClusterClient jedis) throws Exception {
         String value = "x".repeat(1 << 16);
         AtomicInteger next = new AtomicInteger();
         List<Future<?>> clients = new ArrayList<>();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// Processes with empty directories, whose environments differ only in their ports.
 @Tag("full")
@@ -62,7 +62,7 @@ class OneConfigurationIT {
                 .ignoreExceptions()
                 .until(this::isWhole);
         String cluster = report(0).clusterId();
-        try (JedisCluster redis = jedis()) {
+        try (RedisClusterClient redis = jedis()) {
             for (int key = 0; key < KEYS; key++) {
                 redis.set("key" + key, "value" + key);
             }
@@ -76,7 +76,7 @@ class OneConfigurationIT {
 
         assertThat(report(0).clusterId()).isEqualTo(cluster);
         assertThat(report(0).nodeId()).isEqualTo(NODES + 1);
-        try (JedisCluster redis = jedis()) {
+        try (RedisClusterClient redis = jedis()) {
             for (int key = 0; key < KEYS; key++) {
                 assertThat(redis.get("key" + key)).isEqualTo("value" + key);
             }
@@ -152,7 +152,7 @@ class OneConfigurationIT {
                 .until(condition);
     }
 
-    private JedisCluster jedis() {
+    private RedisClusterClient jedis() {
         return Clusters.jedis(new ReadyFile("", "", nodes.subList(0, NODES)));
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// Pauses a node with SIGSTOP while clients write. The other nodes must continue. The paused node
@@ -37,8 +37,8 @@ class PauseIT {
         String key = Clusters.keyOf(1, GROUPS, "probe:");
         try (Fleet fleet = new Fleet(directory, GROUPS, Map.of())) {
             fleet.startAll();
-            try (JedisCluster jedis = fleet.jedis(TIMEOUT);
-                    JedisCluster singleAttempt = fleet.singleAttemptJedis(TIMEOUT);
+            try (RedisClusterClient jedis = fleet.jedis(TIMEOUT);
+                    RedisClusterClient singleAttempt = fleet.singleAttemptJedis(TIMEOUT);
                     HotKeys hot = new HotKeys(singleAttempt);
                     Writers writers = new Writers(jedis, "pause", WRITERS, 128, BETWEEN_WRITES)) {
                 // given a leader
@@ -81,7 +81,7 @@ class PauseIT {
         }
     }
 
-    private static void set(JedisCluster jedis, String key, String value) {
+    private static void set(RedisClusterClient jedis, String key, String value) {
         await(key + " = " + value)
                 .atMost(LIMIT)
                 .ignoreExceptions()

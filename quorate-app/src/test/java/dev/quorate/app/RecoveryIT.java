@@ -35,7 +35,7 @@ import picocli.CommandLine;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// Two of three nodes are gone for ever; the third continues alone, and a new one joins.
 @Tag("full")
@@ -72,7 +72,7 @@ class RecoveryIT {
                                         + " 1",
                                 "\nquorate_rocksdb_memtable_bytes ");
             }
-            try (JedisCluster jedis = fleet.jedis()) {
+            try (RedisClusterClient jedis = fleet.jedis()) {
                 for (int i = 0; i < KEYS; i++) {
                     assertThat(jedis.get("kept:" + i)).isEqualTo("v" + i);
                 }
@@ -84,7 +84,7 @@ class RecoveryIT {
     }
 
     private static void loseTwoNodes(Fleet fleet) throws Exception {
-        try (JedisCluster jedis = fleet.jedis()) {
+        try (RedisClusterClient jedis = fleet.jedis()) {
             for (int i = 0; i < KEYS; i++) {
                 jedis.set("kept:" + i, "v" + i);
             }

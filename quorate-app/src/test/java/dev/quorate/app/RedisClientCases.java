@@ -39,8 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisCluster;
-import redis.clients.jedis.JedisPooled;
 import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.args.ListDirection;
 import redis.clients.jedis.params.SetParams;
@@ -61,7 +59,6 @@ abstract class RedisClientCases {
             ClusterClientOptions.builder()
                     .topologyRefreshOptions(
                             ClusterTopologyRefreshOptions.builder()
-                                    .enableAllAdaptiveRefreshTriggers()
                                     .enablePeriodicRefresh(Duration.ofSeconds(5))
                                     .build())
                     .build();
@@ -101,7 +98,7 @@ abstract class RedisClientCases {
 
     @Test
     void jedisReadsWhatItWrote() {
-        try (JedisCluster jedis = Clusters.jedis(dev.ready())) {
+        try (UnifiedJedis jedis = Clusters.jedis(dev.ready())) {
             for (int i = 0; i < KEYS; i++) {
                 assertThat(jedis.set("jedis:" + i, "v" + i)).isEqualTo("OK");
             }
@@ -149,7 +146,7 @@ abstract class RedisClientCases {
                 assertThat(run("redis-cli", "-p", port, "set", "plain:" + k, "v" + i))
                         .isEqualTo("OK");
             }
-            try (JedisPooled jedis = new JedisPooled(address)) {
+            try (UnifiedJedis jedis = Clusters.plainJedis(address)) {
                 assertThat(jedis.mget("plain:1", "plain:2", "plain:3")).containsOnly("v" + i);
                 assertThat(jedis.mset("plain:1", "1", "plain:2", "2")).isEqualTo("OK");
                 assertThat(jedis.del("plain:1", "plain:2", "plain:none")).isEqualTo(2);
@@ -175,8 +172,8 @@ abstract class RedisClientCases {
                 RedisClusterClient.create("redis://" + dev.ready().nodes().getFirst().redis());
         RedisClient unaware = RedisClient.create("redis://" + plain);
         aware.setOptions(FOLLOWING_CHANGES);
-        try (JedisCluster jedis = Clusters.jedis(dev.ready());
-                JedisPooled plainJedis = new JedisPooled(plain);
+        try (UnifiedJedis jedis = Clusters.jedis(dev.ready());
+                UnifiedJedis plainJedis = Clusters.plainJedis(plain);
                 StatefulRedisClusterConnection<String, String> lettuce = aware.connect();
                 StatefulRedisClusterConnection<String, String> replicas = aware.connect();
                 StatefulRedisConnection<String, String> plainLettuce = unaware.connect();
@@ -239,7 +236,7 @@ abstract class RedisClientCases {
         int messages = 50;
         BlockingQueue<String> received = new LinkedBlockingQueue<>();
         List<RedisClient> clients = new ArrayList<>();
-        try (JedisCluster jedis = Clusters.jedis(dev.ready())) {
+        try (UnifiedJedis jedis = Clusters.jedis(dev.ready())) {
             for (ReadyFile.Node node : dev.ready().nodes()) {
                 RedisClient client = RedisClient.create("redis://" + node.redis());
                 clients.add(client);
@@ -277,7 +274,7 @@ abstract class RedisClientCases {
         for (ReadyFile.Node node : dev.ready().nodes()) {
             running.add(
                     CompletableFuture.runAsync(() -> {
-                        try (JedisPooled jedis = new JedisPooled(HostAndPort.from(node.plain()))) {
+                        try (Jedis jedis = new Jedis(HostAndPort.from(node.plain()))) {
                             for (int i = 0; i < changes; i++) {
                                 String rule = "~" + node.id() + ":" + i;
                                 jedis.sendCommand(ACL, "SETUSER", "shared", rule);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// Starts clusters with the data of released versions. Each archive contains three nodes: one had
 /// fetched snapshots, one had a replica replaced after damage, and one was killed.
@@ -36,7 +36,7 @@ class ReleasedDataIT {
         moveToFreePorts(home);
 
         try (DevProcess dev = Clusters.start(home);
-                JedisCluster jedis = Clusters.jedis(dev.ready())) {
+                RedisClusterClient jedis = Clusters.jedis(dev.ready())) {
             for (int i = 0; i < 300; i++) {
                 assertThat(jedis.get("plain:" + i)).isEqualTo(i == 5 ? null : "value " + i);
             }

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// Restarts every node of a cluster in turn while clients write, and then again with other
 /// addresses. Every request must succeed at the second attempt.
@@ -52,7 +52,7 @@ class RollingRestartIT {
                                 "limits.leader-wait=15s",
                                 "--set",
                                 "limits.drain=30s");
-                JedisCluster jedis = Clusters.jedis(dev.ready());
+                RedisClusterClient jedis = Clusters.jedis(dev.ready());
                 Load load = new Load(jedis, "rolling:", 4)) {
             List<ReadyFile.Node> nodes = dev.ready().nodes();
             load.awaitMore(50);

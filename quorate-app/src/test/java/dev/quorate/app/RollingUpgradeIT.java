@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// Upgrades a cluster of the latest release to the current one, node by node, while clients write.
 /// Until the upgrade is finalized, a node can return to the released build.
@@ -47,7 +47,7 @@ class RollingUpgradeIT {
                 fleet.awaitReady(i);
             }
             print("the released build has founded a cluster");
-            try (JedisCluster jedis = Clusters.jedis(fleet.ready());
+            try (RedisClusterClient jedis = Clusters.jedis(fleet.ready());
                     Load load = new Load(jedis, "upgrade:", 4);
                     RedisBank bank = new RedisBank()) {
                 // transfers between slots are refused below cluster version 4

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
 /// Certificates and join tokens of a running cluster, with the commands that operators use.
 @Tag("full")
@@ -122,7 +122,7 @@ class SecurityIT {
         AtomicBoolean stopping = new AtomicBoolean();
         AtomicInteger written = new AtomicInteger();
         AtomicInteger failed = new AtomicInteger();
-        try (JedisCluster jedis = Clusters.jedis(ready)) {
+        try (RedisClusterClient jedis = Clusters.jedis(ready)) {
             Thread writer =
                     Thread.ofPlatform()
                             .start(() -> {

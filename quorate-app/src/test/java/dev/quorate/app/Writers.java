@@ -13,7 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// Clients that write new keys until they are stopped, and record which writes were acknowledged.
@@ -22,7 +22,7 @@ final class Writers implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final Duration READABLE = Duration.ofSeconds(60);
 
-    private final JedisCluster jedis;
+    private final RedisClusterClient jedis;
     private final String filling;
     private final Duration between;
     private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
@@ -34,12 +34,12 @@ final class Writers implements AutoCloseable {
     ///
     /// @param prefix of all keys
     /// @param valueBytes approximate size of each value
-    Writers(JedisCluster jedis, String prefix, int count, int valueBytes) {
+    Writers(RedisClusterClient jedis, String prefix, int count, int valueBytes) {
         this(jedis, prefix, count, valueBytes, Duration.ZERO);
     }
 
     /// @param between pause of each client between two writes
-    Writers(JedisCluster jedis, String prefix, int count, int valueBytes, Duration between) {
+    Writers(RedisClusterClient jedis, String prefix, int count, int valueBytes, Duration between) {
         this.jedis = jedis;
         this.between = between;
         filling = "x".repeat(valueBytes);

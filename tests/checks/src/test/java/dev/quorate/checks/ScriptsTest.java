@@ -65,7 +65,7 @@ class ScriptsTest {
             assertThat(Files.readAllLines(pom))
                     .as("%s", pom)
                     .filteredOn(line -> line.contains("<executable>"))
-                    .allMatch(line -> line.contains(">java<"));
+                    .allMatch(line -> line.contains(">${java.home}/bin/java"));
         }
     }
 

@@ -42,7 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// through a node and both clients, and after a change of the program. `-Dtest.seed` and
 /// `-Dtypes.count` choose other programs.
 class GeneratedTypesTest {
-    private static final long SEED = Long.getLong("test.seed", 1) * 100_000;
+    private static final long TEST_SEED = Long.getLong("test.seed", 1);
+    private static final long SEED = TEST_SEED * 100_000;
     private static final int VALUES = 6;
 
     @TempDir Path directory;
@@ -87,7 +88,7 @@ class GeneratedTypesTest {
                 checkChange(one.getKey(), one.getValue(), classes);
             }
         }
-        assertThat(faults).as("seed %d, %s", SEED / 100_000, counts).isEmpty();
+        assertThat(faults).as("seed %d, %s", TEST_SEED, counts).isEmpty();
         assertThat(counts.getOrDefault("returned", 0)).isGreaterThan(count * VALUES);
         assertThat(counts).containsKeys("refused values", "accepted changes", "refused changes");
     }
@@ -98,9 +99,8 @@ class GeneratedTypesTest {
             long seed = SEED + number * 200L + attempt;
             ProgramChange change =
                     ProgramChange.ALL.get(
-                            (int)
-                                    ((SEED / 100_000 + number + attempt / 100)
-                                            % ProgramChange.ALL.size()));
+                            Math.floorMod(
+                                    TEST_SEED + number + attempt / 100, ProgramChange.ALL.size()));
             Program first = ProgramGenerator.of(seed, isKotlin);
             Program second = ProgramGenerator.of(seed, isKotlin);
             for (int i = 0; i < first.types.size(); i++) {

@@ -232,7 +232,7 @@ public final class SessionTable {
                 forgotten.add(key.encode());
             }
         }
-        return forgotten;
+        return List.copyOf(forgotten);
     }
 
     /// Whether this write was applied before. Call [#expire] for the same log time first.

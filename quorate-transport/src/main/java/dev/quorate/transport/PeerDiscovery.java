@@ -29,6 +29,6 @@ public record PeerDiscovery(HostNames names, List<InetSocketAddress> seeds) {
         for (InetAddress address : names.lookUp(place.getHostString())) {
             found.add(new InetSocketAddress(address, place.getPort()));
         }
-        return found;
+        return List.copyOf(found);
     }
 }

@@ -168,7 +168,7 @@ public record GroupsDocument(
                             hot == null ? null : hot.value(),
                             stored < 0 ? null : stored));
         }
-        return loads;
+        return Map.copyOf(loads);
     }
 
     private static List<VShardId> owned(List<GroupId> owners, GroupId group) {

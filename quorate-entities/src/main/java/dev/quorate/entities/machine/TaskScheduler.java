@@ -423,17 +423,22 @@ final class TaskScheduler {
         isDraining = true;
         for (TaskAttempt one : List.copyOf(attempts.keySet())) {
             State state = statusOf(one).state();
-            if (state == State.HUNG) {
-                leave(one, State.STOPPED);
-                releaseHung(one);
-            } else if (state == State.INTERRUPTED) {
-                leave(one, State.STOPPED);
-                fail(one, timeoutOf(one), TaskProgress.NONE);
-            } else if (state == State.RUNNING) {
-                interrupt(one, State.STOPPED);
-                if (one.progress().isRunning()) {
-                    store(one, OutboxChange.releasing(one.progress()));
+            switch (state) {
+                case HUNG -> {
+                    leave(one, State.STOPPED);
+                    releaseHung(one);
                 }
+                case INTERRUPTED -> {
+                    leave(one, State.STOPPED);
+                    fail(one, timeoutOf(one), TaskProgress.NONE);
+                }
+                case RUNNING -> {
+                    interrupt(one, State.STOPPED);
+                    if (one.progress().isRunning()) {
+                        store(one, OutboxChange.releasing(one.progress()));
+                    }
+                }
+                case LOGGING, STORING, STOPPED -> {}
             }
         }
     }

@@ -231,7 +231,7 @@ final class ReplicaTables implements GroupTables {
         if (all.stream().allMatch(one -> one.buildingSeconds() < 0)) {
             readyNanos = nowNanos;
         }
-        return all;
+        return List.copyOf(all);
     }
 
     @Override

@@ -180,7 +180,7 @@ record KeyBatches(ShardRoute route, int valueBytesMax) {
         if (expires) {
             steps.add(KeyTransfer.step(List.of(PEXPIREAT, key, expiry), valueBytesMax));
         }
-        return steps;
+        return List.copyOf(steps);
     }
 
     /// Writes the keys of one vShard, and returns for each `OK` or its first error.

@@ -102,7 +102,7 @@ public record AccessRules(
                 words.add(word);
             }
         }
-        return words;
+        return List.copyOf(words);
     }
 
     private static boolean isSelector(String rule) {

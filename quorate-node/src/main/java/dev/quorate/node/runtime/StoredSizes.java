@@ -47,7 +47,7 @@ final class StoredSizes {
         List<NodeLoad.Stored> all = new ArrayList<>();
         answers.values().forEach(all::addAll);
         answers.clear();
-        return all;
+        return List.copyOf(all);
     }
 
     /// Measures the groups of a lane if it was asked to; called by this lane.

@@ -68,7 +68,7 @@ final class ImpliedRanges {
                 }
                 any.addAll(some);
             }
-            return any;
+            return List.copyOf(any);
         }
         if (operands.isEmpty()
                 || !operands.getFirst().equals(column)

@@ -79,7 +79,7 @@ public record RowEffect(Revision revision, List<Slot> slots, Bytes result, List<
         while (slots.size() < count) {
             slots.add(new Slot(RowWrites.slotOf(in), in.i64(), in.u8() != 0));
         }
-        return slots;
+        return List.copyOf(slots);
     }
 
     private BytesWriter begin(byte kind) {

@@ -127,6 +127,6 @@ public final class NodeFacts {
         Map<Long, Hosted> created = creations.headMap(ticket, true);
         created.values().forEach(this::host);
         created.clear();
-        return gone;
+        return List.copyOf(gone);
     }
 }

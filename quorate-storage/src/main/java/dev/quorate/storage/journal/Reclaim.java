@@ -116,7 +116,7 @@ public final class Reclaim {
                             log.hostedNeedsAny(at -> segments.isInGap(segment, at)),
                             log.othersNeedAny(at -> segments.isInGap(segment, at))));
         }
-        return all;
+        return List.copyOf(all);
     }
 
     private @Nullable Segment nextToEmpty() {

@@ -1,9 +1,11 @@
 package dev.quorate.node.call;
 
+import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityType;
 import dev.quorate.node.json.JsonShapes;
 import dev.quorate.node.json.Shape;
 import dev.quorate.node.json.ShapeFacts;
+import dev.quorate.types.Bytes;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -54,15 +56,23 @@ final class ShapeComparison {
                         .since(Math.max(storedVersion, situation.activeVersion()));
     }
 
+    /// The initial value in the former mapping, since a shape of 0.3.0 has that. If that mapping
+    /// cannot write it, 0.3.0 has not run the program.
+    private static Bytes initialOf(EntityType type) {
+        Object initial = type.initial().get();
+        try {
+            return type.value().inLog().encode(initial);
+        } catch (EntityException _) {
+            return type.value().encode(initial);
+        }
+    }
+
     /// The shape of a type in this program.
     static Shape shapeOf(EntityType type) {
         Map<String, Shape> parts = new TreeMap<>();
         parts.put("value", JsonShapes.of(type.value().codec()));
         if (type.adapted() == null) {
-            // in the former mapping, since a shape of 0.3.0 has that
-            parts.put(
-                    "initial",
-                    JsonShapes.ofValue(type.value().inLog().encode(type.initial().get())));
+            parts.put("initial", JsonShapes.ofValue(initialOf(type)));
         }
         type.collections()
                 .forEach((name, formats) ->

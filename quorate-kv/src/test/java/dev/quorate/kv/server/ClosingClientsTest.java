@@ -58,12 +58,21 @@ class ClosingClientsTest {
         assertThat(other.call("EXISTS a")).isEqualTo(":0");
     }
 
+    /// The first reply causes a reset, which races with the end of the input.
     @Test
     void commandsAreExecutedAlthoughTheirRepliesCannotBeSent() throws IOException {
-        client.raw("DBSIZE\r\nINCR a\r\n".repeat(50));
+        for (int round = 0; round < 200; round++) {
+            String key = "a" + round;
+            try (Client closing = running.connect()) {
+                closing.raw("DBSIZE\r\nINCR %s\r\n".formatted(key).repeat(5));
+            }
+            await().alias("round " + round)
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(1))
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> other.call("GET " + key).equals("5"));
+        }
         client.close();
-
-        await().atMost(Duration.ofSeconds(30)).until(() -> other.call("GET a").equals("50"));
         await().until(() -> other.call("INFO clients").contains("connected_clients:1"));
     }
 }

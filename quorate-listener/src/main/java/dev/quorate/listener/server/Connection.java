@@ -19,10 +19,11 @@ import dev.quorate.node.Scheduler;
 import dev.quorate.types.Limits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
@@ -53,7 +54,7 @@ import org.slf4j.LoggerFactory;
 /// except [Completions#add].
 // every failure closes the channel, which has its own handler, so futures are ignored
 @SuppressWarnings("FutureReturnValueIgnored")
-final class Connection extends ChannelInboundHandlerAdapter {
+final class Connection extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
     private static final int WRITE_BYTES = 64 * 1024;
 
@@ -107,6 +108,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /// Whether the socket has failed. Received requests are executed, and their replies dropped.
     private boolean isClientGone;
+
+    /// Whether this server has closed the channel, for example on `CLIENT KILL`.
+    private boolean isClosedByServer;
 
     private @Nullable Future<?> drainChecks;
 
@@ -173,7 +177,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
         closed(ctx);
     }
 
+    @Override
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+        isClosedByServer = true;
+        ctx.close(promise);
+    }
+
     private void closed(ChannelHandlerContext ctx) {
+        if (inputEnded && !isClosedByServer) {
+            // Netty closes the channel without an error if a reset follows the end of the input
+            clientGone();
+        }
         if (isClientGone) {
             endInput(ctx);
         } else {
@@ -181,13 +195,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// The connection counts towards the limit of clients until its requests have ended.
     private void socketFailed(@Nullable Throwable cause) {
         // a closed channel means that this server has closed it
-        if (cause instanceof IOException
-                && !(cause instanceof ClosedChannelException)
-                && !isClientGone
-                && !ended) {
+        if (cause instanceof IOException && !(cause instanceof ClosedChannelException)) {
+            clientGone();
+        }
+    }
+
+    /// The connection counts towards the limit of clients until its requests have ended.
+    private void clientGone() {
+        if (!isClientGone && !ended) {
             isClientGone = true;
             liveCounters.connections.incrementAndGet();
         }
@@ -228,7 +245,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         boolean isIdle = pending.isEmpty() && tagged.isEmpty() && session.subscriptions() == 0;
         if (event instanceof IdleStateEvent && (isIdle || !ctx.channel().isWritable())) {
-            ctx.close();
+            close(ctx, ctx.newPromise());
         } else if (event instanceof ChannelInputShutdownEvent) {
             endInput(ctx);
         } else if (event instanceof ClientRegistry.Eviction(String cause, boolean isForAll)
@@ -266,7 +283,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if (!(cause instanceof IOException)) {
             LOG.warn("closing the connection of {}", ctx.channel().remoteAddress(), cause);
         }
-        ctx.close();
+        close(ctx, ctx.newPromise());
     }
 
     /// Reads requests and sends answers until neither makes progress.

@@ -39,6 +39,6 @@ public final class PieceLoads {
                             Bytes.EMPTY,
                             List.of(part)));
         }
-        return loads;
+        return List.copyOf(loads);
     }
 }

@@ -84,7 +84,7 @@ final class MetadataReports {
                                 next.entry, turn.now().nanos() + REPEAT_NANOS, next.attempts - 1));
             }
         }
-        return due;
+        return List.copyOf(due);
     }
 
     /// The quarantine report of a replica of this node; null if it was sent recently.

@@ -93,10 +93,10 @@ final class Quarantine {
                 }
             }
             if (due.size() == REPORTS_MAX) {
-                return due;
+                return List.copyOf(due);
             }
         }
-        return due;
+        return List.copyOf(due);
     }
 
     /// Whether group 0 may not have recorded the quarantine yet.

@@ -232,7 +232,7 @@ public final class Rebalancer {
         List<Shift> shifts = new ArrayList<>();
         plan.forEach((pair, vshards) ->
                 shifts.add(new Shift(vshards, pair.from, pair.to, cause(pair, before, mean))));
-        return shifts;
+        return List.copyOf(shifts);
     }
 
     private static String cause(Pair pair, Map<GroupId, Long> before, long mean) {

@@ -69,7 +69,7 @@ final class MemberUpdates {
                 put(new Queued(waiting.sent() + 1, waiting.age(), waiting.update()));
             }
         }
-        return updates;
+        return List.copyOf(updates);
     }
 
     private void put(Queued waiting) {

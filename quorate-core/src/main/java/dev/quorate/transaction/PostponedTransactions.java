@@ -138,6 +138,6 @@ final class PostponedTransactions {
                 refused++;
             }
         }
-        return due;
+        return List.copyOf(due);
     }
 }

@@ -43,7 +43,7 @@ record EventFile(Path file) implements EventLog.Storage {
                 // a damaged line costs one event
             }
         }
-        return events;
+        return List.copyOf(events);
     }
 
     @Override

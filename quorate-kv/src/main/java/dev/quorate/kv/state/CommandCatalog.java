@@ -143,6 +143,6 @@ final class CommandCatalog {
                 case Step.Ask _ -> {}
             }
         }
-        return named;
+        return List.copyOf(named);
     }
 }

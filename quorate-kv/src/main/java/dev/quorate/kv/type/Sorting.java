@@ -114,7 +114,7 @@ final class Sorting {
                 values.add(column.get(i));
             }
         }
-        return values;
+        return List.copyOf(values);
     }
 
     /// The elements in their order; those of a set are sorted by their bytes.

@@ -69,7 +69,7 @@ public sealed interface KeySpec {
             }
             List<Bytes> keys = new ArrayList<>(fixed.of(request));
             keys.addAll(request.subList(position + 1, position + 1 + (int) count));
-            return keys;
+            return List.copyOf(keys);
         }
 
         @Override

@@ -420,7 +420,7 @@ final class ArchiveControl {
                         isResponsible
                                 ? timing.round().toNanos() / 4
                                 : timing.takeover().toNanos()));
-        return effects;
+        return List.copyOf(effects);
     }
 
     private List<Effect> write(Writing next, Facts facts) {

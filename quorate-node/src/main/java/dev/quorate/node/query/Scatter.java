@@ -104,7 +104,7 @@ final class Scatter implements Gathering.Routes {
                 Comparator.comparing((NodeId node) -> !(prefersSelf && node.equals(view.self())))
                         .thenComparing(node -> !node.equals(group.leader()))
                         .thenComparing(node -> !node.equals(view.self())));
-        return nodes;
+        return List.copyOf(nodes);
     }
 
     private boolean prefersSelf() {

@@ -151,7 +151,7 @@ class GrowthIT {
                 AdminClient client = new AdminClient()) {
             fleet.startAll();
             ReadyFile.Node founder = fleet.ready().nodes().getFirst();
-            assertThat(fleet.run(1, "groups", "replicas", "3").errors())
+            assertThat(fleet.run(1, "groups", "replicas", "5").errors())
                     .contains("Add nodes first");
             for (int id = 2; id <= 3; id++) {
                 run(join(client, endpoint(founder), random, 0), random, 0);

@@ -100,6 +100,7 @@ class ShopStandbyIT {
             first.place(1, 2);
             first.command("standby", "hand-over");
             second.command("standby", "promote");
+            assertThat(quorate(first.admin(), 1, "outbox", "--resume")).contains("handed over");
             first.nodes().forEach(ExampleProcess::kill);
             second.command("outbox", "--resume");
             second.audit(payments, 2);

@@ -10,13 +10,20 @@ import dev.quorate.kvsim.entities.Purses;
 import dev.quorate.kvsim.entities.SimEntities;
 import dev.quorate.kvsim.redis.CrossSlotMix;
 import dev.quorate.message.Refusal;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.HandOverState;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.RegistryChange;
+import dev.quorate.metadata.TaskPause;
 import dev.quorate.sim.SimCluster;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -28,7 +35,8 @@ import java.util.random.RandomGenerator;
 /// leaders would both deliver a message. Rule M4: otherwise a release could overtake its
 /// reservation. Rule M7: otherwise a repeated task would pay out twice. Rule M8: otherwise another
 /// system could not recognize a repetition. Rule M12: otherwise a restore would lose money in
-/// transit. Rule M13: otherwise a restore drill would charge real cards.
+/// transit. Rule M13: otherwise a restore drill would charge real cards. Rule S11: otherwise a
+/// source would repeat tasks after its standby has run later ones of their queue.
 public enum MessageScenario implements CountingScenario {
     /// Some runs roll out a program with a new message.
     MESSAGES,
@@ -176,6 +184,32 @@ public enum MessageScenario implements CountingScenario {
         }
     }
 
+    /// For a while, only the role of the cluster keeps its tasks from running.
+    private static void closeInsteadOfPausing(SimEntities program) {
+        Bytes sealed = HandOverState.fencing("standby").encode();
+        changeRole(
+                program,
+                TaskPause.end(),
+                new RegistryChange.Put(
+                        ClosedState.KEY, sealed, /* owner= */ null, RegistryChange.ABSENT));
+        program.cluster.simulation().run(Duration.ofMillis(500));
+        changeRole(
+                program,
+                TaskPause.after("a restore"),
+                new RegistryChange.Remove(ClosedState.KEY, RegistryChange.ANY));
+    }
+
+    private static void changeRole(SimEntities program, MetadataEntry pause, RegistryChange role) {
+        ClusterRest rest = new ClusterRest(program);
+        ClosedState before = ClosedState.in(rest.view());
+        program.cluster.propose(
+                program.nodes().getFirst(), new MetadataEntry.Batch(List.of(pause, role)));
+        program.cluster.await(
+                "the change of the role",
+                ClusterRest.LIMIT,
+                () -> Objects.equals(before, ClosedState.in(rest.view())) ? "it is unchanged" : "");
+    }
+
     private static void restore(SimEntities program, Purses purses) {
         EntityScenario.Moments archive = new EntityScenario.Moments(program);
         archive.record(client -> next(client, purses));
@@ -188,6 +222,7 @@ public enum MessageScenario implements CountingScenario {
         SimArchive.restore(program, archive.any(program.random));
         program.settle();
         program.cluster.simulation().run(Duration.ofMillis(500));
+        closeInsteadOfPausing(program);
         program.run(_ -> {
             if (program
                     .call(

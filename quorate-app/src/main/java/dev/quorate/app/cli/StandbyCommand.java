@@ -169,7 +169,7 @@ public final class StandbyCommand {
                 return now;
             } catch (IOException lost) {
                 throw new CommandFailure(
-                        "The node does not answer any more, and the others continue: see `quorate"
+                        "The node does not answer any more. The step stays in force: see `quorate"
                                 + " standby status`. "
                                 + lost.getMessage(),
                         lost);

@@ -13,6 +13,7 @@ import dev.quorate.entity.wire.OutboxHost;
 import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.TaskPause;
@@ -309,6 +310,7 @@ final class OutboxOperations implements OutboxHost {
 
     @Override
     public void resume() {
+        requireNoHandOver();
         commit(TaskPause.end());
     }
 
@@ -330,11 +332,19 @@ final class OutboxOperations implements OutboxHost {
 
     @Override
     public void resumeClass(String name) {
+        requireNoHandOver();
         // a view that lags must not hide a pause
         if (!pausedClasses().contains(name)) {
             requireClass(name);
         }
         commit(TaskPause.endOfClass(name));
+    }
+
+    /// No task would run, and the operator has probably meant the standby.
+    private void requireNoHandOver() {
+        if (port.zero.closed() instanceof HandOverState handOver) {
+            throw new IllegalArgumentException(handOver.refusal());
+        }
     }
 
     /// A misspelt name would pause nothing.

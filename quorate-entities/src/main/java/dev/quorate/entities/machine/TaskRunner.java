@@ -131,6 +131,8 @@ final class TaskRunner {
                 return "group 0 has not confirmed that tasks may run";
             } else if (!port.handlers.context().get().areTasksChecked()) {
                 return "its node has not compared its class with the stored one yet";
+            } else if (port.zero.closed() != null) {
+                return "the cluster is closed";
             }
             return TaskPause.causeIn(port.zero.view()).isEmpty() && !isPaused(name)
                     ? ""

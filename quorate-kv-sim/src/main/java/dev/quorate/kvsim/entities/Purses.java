@@ -298,7 +298,7 @@ public final class Purses {
                             if (isPaused || (first != null && !first.equals(task.id()))) {
                                 String fault =
                                         isPaused
-                                                ? " runs after a restore"
+                                                ? " runs after a restore, or in a closed cluster"
                                                 : " has two ids, or was never committed";
                                 fail(payout + " of " + task.key() + fault);
                             }

@@ -4,6 +4,7 @@ import dev.quorate.entity.LogTime;
 import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.entity.wire.OutboxReport;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.TaskPause;
 import dev.quorate.placement.Layout;
 import dev.quorate.types.NodeId;
@@ -26,6 +27,10 @@ final class OutboxProblems {
 
     static List<Problem> of(Evidence evidence) {
         List<Problem> all = new ArrayList<>();
+        if (ClosedState.in(evidence.metadata()) != null) {
+            // nothing runs here, and the remedies belong to the cluster that is open
+            return all;
+        }
         String pause = TaskPause.causeIn(evidence.metadata());
         Map<String, OutboxReport.Failing> failing = new TreeMap<>();
         Map<String, OutboxReport.Full> full = new TreeMap<>();

@@ -9,6 +9,7 @@ import dev.quorate.metadata.BackupPlans;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Founding;
+import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataOutcome;
 import dev.quorate.metadata.MetadataState;
@@ -18,6 +19,7 @@ import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.SequenceEntries;
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.node.health.Problem.Kind;
@@ -296,6 +298,21 @@ class ProblemRulesTest {
         apply(
                 new RegistryChange.Put(
                         ClosedState.KEY, state.encode(), /* owner= */ null, RegistryChange.ANY));
+    }
+
+    @Test
+    void aClosedSourceDoesNotAdviseResumingTasks() {
+        apply(TaskPause.ofClass("Mail"));
+        assertThat(only(Kind.TASKS_PAUSED).remedy()).contains("--resume Mail");
+
+        apply(
+                new RegistryChange.Put(
+                        ClosedState.KEY,
+                        HandOverState.fencing("standby").encode(),
+                        /* owner= */ null,
+                        RegistryChange.ANY));
+
+        assertThat(problems()).extracting(Problem::kind).containsExactly(Kind.HANDED_OVER);
     }
 
     @Test

@@ -197,6 +197,8 @@ public enum MessageScenario implements CountingScenario {
                 program,
                 TaskPause.after("a restore"),
                 new RegistryChange.Remove(ClosedState.KEY, RegistryChange.ANY));
+        // a node that has not seen this yet refuses to resume
+        program.cluster.simulation().run(Duration.ofMillis(500));
     }
 
     private static void changeRole(SimEntities program, MetadataEntry pause, RegistryChange role) {

@@ -66,6 +66,10 @@ final class SimSite {
     /// The state with which it began to open as a standby; null before.
     @Nullable StandbyState opened;
 
+    /// Its group 0 as of the entry that has promoted it; null before. A write that was sent to the
+    /// standby may arrive after that entry, and is then rightly applied.
+    @Nullable MetadataView promoted;
+
     private final ArchiveRun run;
     private final Map<NodeId, Node> nodes = new TreeMap<>();
     private final Set<List<Long>> loads = new HashSet<>();
@@ -142,6 +146,9 @@ final class SimSite {
         }
         if (isOpening && opened == null) {
             opened = (StandbyState) after;
+        }
+        if (opened != null && after == null && promoted == null) {
+            promoted = next;
         }
         if (after instanceof StandbyState now
                 && before instanceof StandbyState earlier

@@ -8,6 +8,7 @@ import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.IssuedNumbers;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RestoreStep;
 import dev.quorate.metadata.StandbyState;
@@ -24,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -463,17 +465,18 @@ public final class StandbyRun {
         if (source.state() != null && source.writableVShards() > 0) {
             throw cluster.unsafe("the sealed source takes writes");
         }
+        MetadataView promoted = Objects.requireNonNull(site.promoted);
         if (isPlanned) {
             requireSame(site.content(), source.content(), "the closed source");
-            if (!SimSite.numbersOf(site.view).equals(SimSite.numbersOf(source.view))) {
+            if (!SimSite.numbersOf(promoted).equals(SimSite.numbersOf(source.view))) {
                 throw cluster.unsafe(
                         "the standby has "
-                                + SimSite.numbersOf(site.view)
+                                + SimSite.numbersOf(promoted)
                                 + ", and its source "
                                 + SimSite.numbersOf(source.view));
             }
-        } else if (IssuedNumbers.last(site.view, SimSite.SEQUENCE) <= issued
-                || IssuedNumbers.lastToken(site.view)
+        } else if (IssuedNumbers.last(promoted, SimSite.SEQUENCE) <= issued
+                || IssuedNumbers.lastToken(promoted)
                         <= IssuedNumbers.lastToken(source.view)) { // S9
             throw cluster.unsafe("the standby may issue the numbers of its source again");
         }

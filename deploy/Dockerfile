@@ -3,7 +3,7 @@
 # The node's directory is /var/lib/quorate. An empty one needs the variables QUORATE_CLUSTER_NAME,
 # QUORATE_CLUSTER_SECRET_FILE and QUORATE_CLUSTER_FOUNDERS.
 FROM eclipse-temurin:25-jre
-ARG VERSION=0.4.0
+ARG VERSION=0.5.0-SNAPSHOT
 ADD quorate-${VERSION}.tar.gz /opt/
 RUN ln -s /opt/quorate-${VERSION}/bin/quorate /usr/local/bin/quorate \
     && useradd --uid 10001 --create-home --home-dir /var/lib/quorate quorate

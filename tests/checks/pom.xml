@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0-SNAPSHOT</version>
     <relativePath>../..</relativePath>
   </parent>
   <!-- checks of the source text, which run first because it depends on nothing; and the queue of ./build all -->

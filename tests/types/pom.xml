@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0-SNAPSHOT</version>
     <relativePath>../..</relativePath>
   </parent>
   <!-- generates and compiles the types of applications; apart, so that no other module has these compilers -->

@@ -40,7 +40,7 @@ class ReleasedInterfaceTest {
                     "ready-file", ReadyFile.class);
 
     @ParameterizedTest
-    @ValueSource(strings = {"2184bf9", "9b7c3332", "07d06c34"})
+    @ValueSource(strings = {"2184bf9", "9b7c3332", "07d06c34", "807f8c23"})
     void interfaceOfAReleasedVersionIsComplete(String version) throws IOException {
         SortedSet<String> offered = offered();
         List<String> released;

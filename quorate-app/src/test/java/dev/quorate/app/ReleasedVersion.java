@@ -9,7 +9,8 @@ enum ReleasedVersion {
     SECOND("24ff7e1", ClusterVersion.V3),
     THIRD("acc500d9", ClusterVersion.V4),
     FOURTH("9b7c3332", ClusterVersion.V5),
-    FIFTH("07d06c34", ClusterVersion.V6);
+    FIFTH("07d06c34", ClusterVersion.V6),
+    SIXTH("807f8c23", ClusterVersion.V7);
 
     private final String commit;
     private final int clusterVersion;

@@ -141,7 +141,7 @@ class RollingUpgradeIT {
                             "catalog has format "
                                     + ClusterVersion.LATEST
                                     + "; this build reads format 1";
-                    case SECOND, THIRD, FOURTH, FIFTH ->
+                    case SECOND, THIRD, FOURTH, FIFTH, SIXTH ->
                             "the cluster was upgraded to " + ClusterVersion.LATEST;
                 };
         assertThat(fleet.lastOutput(3)).contains(refusal);

@@ -185,7 +185,22 @@ public enum ClusterFeature {
     VIEW_PRECONDITIONS(ClusterVersion.V7),
 
     /// Standby clusters, hand-overs, and segments that carry the metadata which a standby needs.
-    STANDBYS(ClusterVersion.V7);
+    STANDBYS(ClusterVersion.V7),
+
+    /// Session writes that are checked against all vShards of their command. Before, only the
+    /// vShard of their key is checked.
+    ALL_VSHARDS_CHECKED(ClusterVersion.V8),
+
+    /// Idempotency keys of services that belong to one request. Before, another request gets the
+    /// first one's reply.
+    BOUND_IDEMPOTENCY_KEYS(ClusterVersion.V8),
+
+    /// One queue for the timed and the other locks of a name. Before, each kind has its own holder.
+    ONE_LOCK_PER_NAME(ClusterVersion.V8),
+
+    /// Closed clusters that end their claims and refuse changes of users, and manifests with timed
+    /// locks. Before, claims outlast the closing.
+    COMPLETE_CLOSING(ClusterVersion.V8);
 
     private final int since;
 

@@ -27,8 +27,11 @@ public final class ClusterVersion {
     /// The version of release 0.4.0.
     public static final int V7 = 7;
 
+    /// The version of release 0.5.0.
+    public static final int V8 = 8;
+
     /// The newest version that this build supports.
-    public static final int LATEST = V7;
+    public static final int LATEST = V8;
 
     private ClusterVersion() {}
 }

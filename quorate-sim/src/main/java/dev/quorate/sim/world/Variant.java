@@ -31,7 +31,7 @@ public record Variant(
         int edition) {
     /// The present edition of the simulator. A change that gives most seeds another run begins a
     /// new one, and recorded seeds name theirs, as in `0x2a@1`.
-    public static final int EDITION = 3;
+    public static final int EDITION = 4;
 
     /// The run as drawn from the seed.
     public static final Variant AS_DRAWN =
@@ -99,7 +99,11 @@ public record Variant(
     /// The newest cluster version from which a run may upgrade. Earlier editions keep theirs, so
     /// that a new version does not change what their seeds draw.
     public int previousVersion() {
-        return edition < 3 ? ClusterVersion.V5 : ClusterVersion.V6;
+        return switch (edition) {
+            case 1, 2 -> ClusterVersion.V5;
+            case 3 -> ClusterVersion.V6;
+            default -> ClusterVersion.V7;
+        };
     }
 
     /// Reduces the size of a run.

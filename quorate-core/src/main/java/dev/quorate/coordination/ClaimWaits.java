@@ -3,9 +3,10 @@ package dev.quorate.coordination;
 import dev.quorate.metadata.ClaimSession;
 import dev.quorate.metadata.ClientClaim;
 import dev.quorate.metadata.ClientTable;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.RegistryKey;
-import dev.quorate.metadata.RegistryTable;
+
 import dev.quorate.metadata.rules.ClientRules;
 import java.time.Duration;
 import java.util.Comparator;
@@ -42,7 +43,7 @@ final class ClaimWaits {
     private final ViewConfirmation confirmation;
     private final NavigableSet<Wait> all = new TreeSet<>(BY_DEADLINE);
     private final Map<RegistryKey, Set<Wait>> byQueue = new TreeMap<>();
-    private RegistryTable seen = RegistryTable.EMPTY;
+    private MetadataView seen = MetadataView.EMPTY;
     private long checkNanos;
 
     ClaimWaits(CoordinationContext context, ViewConfirmation confirmation) {
@@ -125,10 +126,10 @@ final class ClaimWaits {
 
     /// Ends the waits that the present view decides.
     void viewChanged() {
-        RegistryTable before = seen;
-        seen = context.view.registry();
+        MetadataView before = seen;
+        seen = context.view;
         if (!all.isEmpty()) {
-            for (RegistryKey queue : seen.queuesChangedSince(before)) {
+            for (RegistryKey queue : QueuedClaim.changedQueues(before, seen)) {
                 Set<Wait> waits = byQueue.get(queue);
                 if (waits != null) {
                     check(queue, List.copyOf(waits));
@@ -156,7 +157,9 @@ final class ClaimWaits {
     }
 
     private long firstToken(RegistryKey queue) {
-        return QueuedClaim.firstToken(context.view.registry(), queue.kind(), queue.name());
+        return Math.min(
+                QueuedClaim.firstToken(context.view.registry(), queue.kind(), queue.name()),
+                QueuedClaim.timedToken(context.view, queue.kind(), queue.name()));
     }
 
     /// The version is a hash of the tokens, so that all nodes give the same one.

@@ -4,9 +4,11 @@ import static dev.quorate.coordination.CoordinationContext.BACKOFF_NANOS;
 import static dev.quorate.coordination.CoordinationContext.SECOND_NANOS;
 
 import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
-import dev.quorate.metadata.RegistryTable;
+
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.types.Bytes;
 import java.util.HexFormat;
@@ -37,7 +39,7 @@ final class NodeLockSession {
     private final Map<RegistryKey, Set<RegistryClaim>> owned = new TreeMap<>();
 
     private final Consumer<RegistryKey> changedQueues;
-    private RegistryTable seen = RegistryTable.EMPTY;
+    private MetadataView seen = MetadataView.EMPTY;
     private final Map<Long, RegistryClaim> holdings = new TreeMap<>();
     private final Map<RegistryKey, RetriedProposal> removals = new TreeMap<>();
     private Validity validity = Validity.NONE;
@@ -125,10 +127,10 @@ final class NodeLockSession {
     }
 
     private void checkChangedQueues() {
-        RegistryTable before = seen;
-        seen = context.view.registry();
+        MetadataView before = seen;
+        seen = context.view;
         if (!owned.isEmpty()) {
-            for (RegistryKey queue : seen.queuesChangedSince(before)) {
+            for (RegistryKey queue : QueuedClaim.changedQueues(before, seen)) {
                 for (RegistryClaim claim : List.copyOf(owned.getOrDefault(queue, Set.of()))) {
                     if (!claim.isStillOwned()) {
                         end(claim);

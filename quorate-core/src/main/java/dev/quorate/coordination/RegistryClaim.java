@@ -4,6 +4,7 @@ import dev.quorate.metadata.ClaimRefusal;
 import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.Leftovers;
 import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
@@ -107,12 +108,13 @@ final class RegistryClaim {
         return put != null && put.mayBeApplied();
     }
 
-    /// Whether the value is owned, and no older value or client's claim of its name exists.
+    /// Whether the value is owned, and no older value, client's claim or timed lock has its name.
     boolean isFirst() {
         List<RegistryValue> queue = context.queue(key.kind(), key.name());
         return state == State.OWNED
                 && !queue.isEmpty()
                 && queue.getFirst().key().equals(key)
-                && token < context.view.registry().clients().firstToken(key.kind(), key.name());
+                && token < context.view.registry().clients().firstToken(key.kind(), key.name())
+                && token < QueuedClaim.timedToken(context.view, key.kind(), key.name());
     }
 }

@@ -237,6 +237,13 @@ public final class ClientTable {
                 .toList();
     }
 
+    /// The timed locks that are held at one log time, and have ended at a later one.
+    public List<TimedHold> holdsEndingBetween(long heldMicros, long endedMicros) {
+        return holds.byEnd.valuesFrom(
+                new HoldEnd(heldMicros + 1, HoldEnd.FIRST.holder),
+                hold -> !hold.isHeld(endedMicros));
+    }
+
     /// What all users take.
     public Usage usage() {
         return quotas.all;
@@ -378,9 +385,10 @@ public final class ClientTable {
                 quotas);
     }
 
-    /// Reports the claims that only one of two tables has.
-    void compare(ClientTable other, Consumer<ClientClaim> differing) {
-        claims.byPlace.compare(other.claims.byPlace, differing);
+    /// Reports the queues of the claims and timed locks that only one of two tables has.
+    void compare(ClientTable other, Consumer<RegistryKey> differing) {
+        claims.byPlace.compare(other.claims.byPlace, claim -> differing.accept(claim.queue()));
+        holds.byHolder.compare(other.holds.byHolder, hold -> differing.accept(hold.queue()));
     }
 
     @Override

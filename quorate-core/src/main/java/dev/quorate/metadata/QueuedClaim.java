@@ -1,11 +1,13 @@
 package dev.quorate.metadata;
 
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /// A claim of a node or of a client. Both stand in one queue per kind and name, by token.
 ///
@@ -53,6 +55,41 @@ public record QueuedClaim(
         }
         queue.sort(Comparator.comparingLong(QueuedClaim::token));
         return queue;
+    }
+
+    /// Whether only the first claim of a kind is granted.
+    public static boolean isExclusive(String kind) {
+        return kind.equals(LOCK) || kind.equals(ELECTION);
+    }
+
+    /// The token of the timed lock that precedes the claims on a name (rule C14); [Long#MAX_VALUE]
+    /// if there is none.
+    public static long timedToken(MetadataView view, String kind, String name) {
+        return kind.equals(LOCK)
+                ? timedToken(view.registry(), view.version(), view.stampMicros(), name)
+                : Long.MAX_VALUE;
+    }
+
+    /// Like [#timedToken(MetadataView,String,String)] for a lock, while an entry is applied.
+    public static long timedToken(
+            RegistryTable registry, int version, long nowMicros, String name) {
+        TimedHold hold = registry.clients().newestHold(name);
+        return hold != null
+                        && hold.isHeld(nowMicros)
+                        && ClusterFeature.ONE_LOCK_PER_NAME.isIn(version)
+                ? hold.token()
+                : Long.MAX_VALUE;
+    }
+
+    /// The kinds and names whose claims or timed locks differ between two views. A timed lock also
+    /// ends without a change, when log time passes.
+    public static Set<RegistryKey> changedQueues(MetadataView before, MetadataView after) {
+        Set<RegistryKey> queues = after.registry().queuesChangedSince(before.registry());
+        before.registry()
+                .clients()
+                .holdsEndingBetween(before.stampMicros(), after.stampMicros())
+                .forEach(hold -> queues.add(hold.queue()));
+        return queues;
     }
 
     /// The token of the oldest claim on a name; [Long#MAX_VALUE] if there is none.

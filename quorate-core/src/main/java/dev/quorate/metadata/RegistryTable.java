@@ -193,7 +193,7 @@ public final class RegistryTable {
         values.compare(
                 earlier.values,
                 value -> queues.add(new RegistryKey(value.key().kind(), value.key().name(), "")));
-        clients.compare(earlier.clients, claim -> queues.add(claim.queue()));
+        clients.compare(earlier.clients, queues::add);
         return queues;
     }
 

@@ -19,6 +19,11 @@ public record TimedHold(
         return nowMicros < endsAtMicros;
     }
 
+    /// The queue whose claims wait for it.
+    public RegistryKey queue() {
+        return new RegistryKey(QueuedClaim.LOCK, name, "");
+    }
+
     /// What it takes of the quota.
     public int bytes() {
         return ClientTable.OVERHEAD_BYTES + 2 * (name.length() + holder.length() + user.length());

@@ -10,6 +10,7 @@ import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.node.coordination.Candidate;
+import dev.quorate.node.coordination.ClusterLock;
 import dev.quorate.node.coordination.Coordination;
 import dev.quorate.node.coordination.Leader;
 import dev.quorate.node.remote.RemoteCaller;
@@ -131,6 +132,24 @@ class SharedLocksTest {
         assertThat(result(() -> served(3).keep(SHOP, "job", "a", 1, Duration.ZERO))).isTrue();
         long last = trio.node(1).sequences().take("orders", 5).last();
         assertThat(result(() -> served(2).next(SHOP, "orders", 2))).isGreaterThan(last);
+    }
+
+    /// Rule C14.
+    @Test
+    void aTimedLockAndTheLockOfItsNameExcludeEachOther() throws InterruptedException {
+        Coordination one = trio.node(1).coordination();
+        Coordination other = trio.node(2).coordination();
+        TimedLock timed = one.tryLockFor("both", MINUTE).orElseThrow();
+        assertThat(other.tryLock("both", Duration.ZERO)).isEmpty();
+        assertThat(other.tryLock("both", Duration.ofMillis(100))).isEmpty();
+
+        assertThat(timed.keepFor(Duration.ofMillis(500))).isTrue();
+
+        try (ClusterLock lock = other.tryLock("both", MINUTE).orElseThrow()) {
+            assertThat(lock.token()).isGreaterThan(timed.token());
+            assertThat(timed.keepFor(MINUTE)).isFalse();
+            assertThat(one.tryLockFor("both", MINUTE)).isEmpty();
+        }
     }
 
     @Test

@@ -90,6 +90,9 @@ final class ClientSessionsRun implements RegisterApplication {
         if (random.chance(0.02)) {
             return playIdleSessions();
         }
+        if (cluster.hasEdition(4) && ClusterFeature.ONE_LOCK_PER_NAME.isIn(world.firstBuild)) {
+            waitForTimedLock();
+        }
         for (int clients = 2 + random.nextInt(4); clients > 0; clients--) {
             SessionHolder.start(
                     new SessionHolder.Shared(cluster, world, servers, check, () -> isRunning));
@@ -273,6 +276,27 @@ final class ClientSessionsRun implements RegisterApplication {
                                     Math.max(longestNanos[0], world.nowNanos() - sinceNanos)));
         }
         return Duration.ofNanos(longestNanos[0]);
+    }
+
+    /// Rule C14: a claim waits for a timed lock, whether that is released or runs out, and then
+    /// keeps the next one from its name.
+    private void waitForTimedLock() {
+        RemoteCoordination node = servers.of(random.pick(nodes));
+        long session = result(node.open(USER, DEFAULT_LIFETIME)).session();
+        boolean isReleased = random.nextBoolean();
+        result(node.hold(USER, "both", "one", Duration.ofSeconds(isReleased ? 60 : 1)));
+        var waiting = node.claim(USER, session, 1, ClaimKind.LOCK, "both", "", DEFAULT_LIFETIME);
+        simulation.run(Duration.ofMillis(300));
+        if (waiting.isDone()) {
+            throw cluster.unsafe("a claim does not wait for a timed lock: " + waiting);
+        }
+        if (isReleased) {
+            result(node.keep(USER, "both", "one", 1, Duration.ZERO));
+        }
+        if (!result(waiting).isFirst()
+                || result(node.hold(USER, "both", "two", DEFAULT_LIFETIME)).isPresent()) {
+            throw cluster.unsafe("a session and a timed lock do not take turns");
+        }
     }
 
     /// A node that loses group 0 ends a long wait soon.

@@ -288,6 +288,11 @@ public final class SimCluster {
         return draw.variant.isHarsh();
     }
 
+    /// Whether the run has what an edition of the simulator has added.
+    public boolean hasEdition(int edition) {
+        return draw.variant.edition() >= edition;
+    }
+
     /// Whether the seed is one of every so many, for a variation that draws no random number.
     public boolean isOneIn(int seeds) {
         return Math.floorMod(draw.seed, seeds) == seeds - 1;

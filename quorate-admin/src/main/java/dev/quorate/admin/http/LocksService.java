@@ -93,8 +93,11 @@ public final class LocksService implements HttpService {
         for (RegistryKey key : queues) {
             if (isAsked.test(key.name())) {
                 List<QueuedClaim> queue = QueuedClaim.queue(registry, key.kind(), key.name());
+                long timedToken = QueuedClaim.timedToken(view, key.kind(), key.name());
                 for (int place = 0; place < queue.size(); place++) {
-                    claims.add(listed(key, place, queue.get(place), nowMicros));
+                    QueuedClaim claim = queue.get(place);
+                    claims.add(
+                            listed(key, place == 0 && claim.token() < timedToken, claim, nowMicros));
                 }
             }
         }
@@ -112,12 +115,12 @@ public final class LocksService implements HttpService {
     }
 
     private static ListedClaim listed(
-            RegistryKey key, int place, QueuedClaim claim, long nowMicros) {
+            RegistryKey key, boolean isFirst, QueuedClaim claim, long nowMicros) {
         String state =
                 switch (key.kind()) {
                     case QueuedClaim.SERVICE -> "announced";
-                    case QueuedClaim.ELECTION -> place == 0 ? "leads" : "waits";
-                    default -> place == 0 ? "holds" : "waits";
+                    case QueuedClaim.ELECTION -> isFirst ? "leads" : "waits";
+                    default -> isFirst ? "holds" : "waits";
                 };
         String value = claim.value().toUtf8();
         if (value.codePointCount(0, value.length()) > VALUE_LENGTH_MAX) {

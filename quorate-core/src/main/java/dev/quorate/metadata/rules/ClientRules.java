@@ -25,7 +25,8 @@ public final class ClientRules {
 
     private ClientRules() {}
 
-    /// The entry that removes what has expired, if anything has. It may be proposed repeatedly.
+    /// The entry that removes what has expired, if anything has. Its log time also ends a timed lock
+    /// for which claims wait. It may be proposed repeatedly.
     ///
     /// @param estimateMicros estimate of log time
     public static List<MetadataEntry> expired(MetadataView view, long estimateMicros) {
@@ -33,6 +34,8 @@ public final class ClientRules {
         ClientTable table = view.registry().clients();
         return !table.sessionsExpiredAt(nowMicros).isEmpty()
                         || !obsoleteHolds(table, nowMicros).isEmpty()
+                        || table.holdsEndingBetween(view.stampMicros(), nowMicros).stream()
+                                .anyMatch(hold -> hasClaims(view.registry(), hold.name()))
                 ? List.of(new ClientChange.Expire(UnknownFields.NONE))
                 : List.of();
     }
@@ -43,6 +46,10 @@ public final class ClientRules {
         return view.registry().clients().usage().sessions() == 0
                 ? List.of()
                 : List.of(new ClientChange.EndAll(UnknownFields.NONE));
+    }
+
+    static boolean hasClaims(RegistryTable registry, String lock) {
+        return QueuedClaim.firstToken(registry, QueuedClaim.LOCK, lock) != Long.MAX_VALUE;
     }
 
     private static boolean hasExpired(ClaimSession session, long nowMicros) {
@@ -60,7 +67,7 @@ public final class ClientRules {
             case ClientChange.Renew renew -> store(draft, renew(table, renew, draft.nowMicros));
             case ClientChange.Close close -> close(draft, table, close);
             case ClientChange.Claim claim -> claim(draft, table, claim);
-            case ClientChange.RequireFree free -> requireFree(draft.registry, free);
+            case ClientChange.RequireFree free -> requireFree(draft, free);
             case ClientChange.Release release -> release(draft, table, release);
             case ClientChange.Hold hold -> TimedLockRules.apply(draft, table, hold);
             case ClientChange.Expire _ -> store(draft, expire(table, draft.nowMicros));
@@ -179,11 +186,11 @@ public final class ClientRules {
                 : store(draft, roomy.with(session.using(claim.number())).with(next));
     }
 
-    private static MetadataOutcome requireFree(
-            RegistryTable registry, ClientChange.RequireFree free) {
+    private static MetadataOutcome requireFree(MetadataDraft draft, ClientChange.RequireFree free) {
+        RegistryTable registry = draft.registry;
         ClientClaim own = registry.clients().claim(free.session(), free.number());
-        long first = QueuedClaim.firstToken(registry, QueuedClaim.LOCK, free.name());
-        return first == Long.MAX_VALUE || own != null
+        long timed = QueuedClaim.timedToken(registry, draft.version, draft.nowMicros, free.name());
+        return (timed == Long.MAX_VALUE && !hasClaims(registry, free.name())) || own != null
                 ? MetadataDraft.APPLIED
                 : ClaimRefusal.HELD.because("another holder has the lock");
     }

@@ -66,6 +66,10 @@ final class TimedLockRules {
                                 || newest.token() == ClientRules.token(draft)))) {
             return ClaimRefusal.HELD.because("another holder has the timed lock");
         }
+        if (ClusterFeature.ONE_LOCK_PER_NAME.isIn(draft.version)
+                && ClientRules.hasClaims(draft.registry, hold.name())) { // C14
+            return ClaimRefusal.HELD.because("a session holds the lock");
+        }
         if (draft.nowMicros - hold.sentMicros() > UNDER_WAY_MICROS_MAX
                 || hold.sentMicros() < table.forgottenMicros()) {
             return ClaimRefusal.LATE.because(

@@ -35,6 +35,8 @@ import dev.quorate.types.ClusterVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The sessions, claims and timed locks of clients in group 0.
 class ClientRulesTest {
@@ -288,21 +290,21 @@ class ClientRulesTest {
                 .view();
     }
 
-    private void raiseToVersion6() {
+    private void raiseTo(int version) {
         for (int id = 1; id <= 3; id++) {
             apply(
                     new TopologyChange.Rejoin(
                             Samples.node(id)
                                     .withIncarnation(1)
-                                    .withWire(new WireRange(1, ClusterVersion.V6))));
+                                    .withWire(new WireRange(1, version))));
         }
-        apply(new MetadataEntry.ClusterVersionBump(state.view().version(), ClusterVersion.V6));
+        apply(new MetadataEntry.ClusterVersionBump(state.view().version(), version));
     }
 
     /// Rule C9: otherwise finished jobs would use up the locks of their user.
     @Test
     void endedTimedLocksMakeRoomAndNoCopyOfThemReturns() {
-        raiseToVersion6();
+        raiseTo(ClusterVersion.V6);
         String name = "n".repeat(250);
         Hold first = new Hold("shop", name, "first", 0, 3_600 * SECOND, nowMicros);
         apply(hold("live", 0, 3_600));
@@ -326,7 +328,7 @@ class ClientRulesTest {
 
     @Test
     void timedLocksThatAreHeldDoNotMakeRoom() {
-        raiseToVersion6();
+        raiseTo(ClusterVersion.V6);
         String holder = "h".repeat(250);
         ClaimRefusal refusal = null;
         for (int i = 0; i < 6_000 && refusal == null; i++) {
@@ -340,7 +342,7 @@ class ClientRulesTest {
 
     @Test
     void anAbandonedRequestDoesNotTakeItsLockLater() {
-        raiseToVersion6();
+        raiseTo(ClusterVersion.V6);
 
         apply(hold("a", Hold.ABANDON, 0));
 
@@ -351,7 +353,7 @@ class ClientRulesTest {
     /// Rule C8: otherwise a refused try would become first unnoticed.
     @Test
     void aTryIsQueuedOnlyIfItIsFirst() {
-        raiseToVersion6();
+        raiseTo(ClusterVersion.V6);
         long one = open("shop");
         long other = open("shop");
         MetadataEntry winner = ClientChange.RequireFree.before(claim(one, 1), "report", one, 1);
@@ -361,5 +363,20 @@ class ClientRulesTest {
         assertThat(apply(ClientChange.RequireFree.before(claim(other, 1), "report", other, 1)))
                 .isEqualTo(ClaimRefusal.HELD);
         assertThat(table().claimCount()).isEqualTo(1);
+    }
+
+    /// Rule C14. The entries of an earlier version keep their results.
+    @ParameterizedTest
+    @CsvSource({"7,", "8,HELD"})
+    void aNameHasEitherClaimsOrATimedLock(int version, @Nullable ClaimRefusal refusal) {
+        raiseTo(version);
+        long session = open("shop");
+        apply(claim(session, 1));
+        assertThat(apply(new Hold("shop", "report", "a", 0, SECOND, nowMicros))).isEqualTo(refusal);
+
+        apply(new ClientChange.Release("shop", session, 1));
+        assertThat(apply(new Hold("shop", "report", "a", 0, SECOND, nowMicros))).isNull();
+        assertThat(apply(ClientChange.RequireFree.before(claim(session, 2), "report", session, 2)))
+                .isEqualTo(refusal);
     }
 }

@@ -4,8 +4,10 @@ import dev.quorate.metadata.ClaimSession;
 import dev.quorate.metadata.ClientClaim;
 import dev.quorate.metadata.ClientTable;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.TimedHold;
 import dev.quorate.sim.world.World;
+import dev.quorate.types.ClusterFeature;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +18,9 @@ import java.util.function.BooleanSupplier;
 /// The invariants of client sessions, over the states of group 0 and the replies that clients have
 /// got. Those that depend on time are checked only while log time is sound.
 public final class SessionCheck {
+    /// The name for which sessions queue.
+    static final String CLAIMED = "report";
+
     private record Holding(long token, BooleanSupplier isTrusted) {}
 
     private final World world;
@@ -93,9 +98,30 @@ public final class SessionCheck {
         if (hold.isHeld(newest.stampMicros()) && !hold.equals(table().newestHold(hold.name()))) {
             throw world.unsafe("a timed lock has a successor while it is held: " + hold);
         }
+        if (hold.isHeld(newest.stampMicros())
+                && hasOneLockPerName()
+                && QueuedClaim.firstToken(newest.registry(), QueuedClaim.LOCK, hold.name())
+                        < hold.token()) {
+            throw world.unsafe("a timed lock was granted while a session had its name: " + hold);
+        }
         Long first = timedTokens.putIfAbsent(hold.holder(), hold.token());
         if (first != null && first != hold.token() && !world.clocksJumped()) {
             throw world.unsafe("a late copy has taken a timed lock again: " + hold);
+        }
+    }
+
+    private boolean hasOneLockPerName() {
+        return ClusterFeature.ONE_LOCK_PER_NAME.isIn(world.firstBuild);
+    }
+
+    /// A node has replied that a session holds the lock (rule C14).
+    void locks(long token) {
+        TimedHold hold = table().newestHold(CLAIMED);
+        if (hasOneLockPerName()
+                && hold != null
+                && hold.token() < token
+                && hold.isHeld(newest.stampMicros())) {
+            throw world.unsafe("claim " + token + " was granted beside " + hold);
         }
     }
 

@@ -145,23 +145,24 @@ public final class SessionHolder {
     private void holdForTime() {
         String holder = session + " " + ++number;
         Duration time = Duration.ofMillis(1 + cluster.random().nextInt(3_000));
+        String name = cluster.hasEdition(4) && number % 2 == 0 ? SessionCheck.CLAIMED : "job";
         nodes.send(
-                node -> node.hold(USER, "job", holder, time),
+                node -> node.hold(USER, name, holder, time),
                 _ -> {
-                    keep(holder, 1, time, time);
-                    keep(holder, 2, Duration.ZERO, time);
+                    keep(name, holder, 1, time, time);
+                    keep(name, holder, 2, Duration.ZERO, time);
                 },
                 this::refused);
         work();
     }
 
     /// Extends or releases a timed lock: at once, or after a pause that may outlast the lock.
-    private void keep(String holder, int step, Duration time, Duration held) {
+    private void keep(String name, String holder, int step, Duration time, Duration held) {
         Runnable send =
                 () -> {
-                    shared.check.keeps("job", holder, time);
+                    shared.check.keeps(name, holder, time);
                     nodes.send(
-                            node -> node.keep(USER, "job", holder, step, time),
+                            node -> node.keep(USER, name, holder, step, time),
                             _ -> {},
                             this::refused);
                 };
@@ -176,7 +177,7 @@ public final class SessionHolder {
         long own = ++number;
         ClaimKind kind = cluster.random().pick(List.of(ClaimKind.LOCK, ClaimKind.ELECTION));
         Duration wait = cluster.random().pick(List.of(Duration.ZERO, WAIT));
-        ask(own, kind, node -> node.claim(USER, session, own, kind, "report", "", wait));
+        ask(own, kind, node -> node.claim(USER, session, own, kind, SessionCheck.CLAIMED, "", wait));
         if (cluster.random().chance(0.1)) {
             release(own); // it may overtake the claim
         }
@@ -205,6 +206,9 @@ public final class SessionHolder {
     }
 
     private void lead(long own, ClaimKind kind, long token) {
+        if (kind == ClaimKind.LOCK) {
+            shared.check.locks(token);
+        }
         shared.check.leads(kind.name(), token, () -> isAlive() && heldNumber == own);
         if (cluster.random().chance(0.05)) {
             isDead = true;

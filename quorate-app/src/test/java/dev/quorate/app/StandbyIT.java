@@ -8,6 +8,7 @@ import dev.quorate.admin.NodeAdmin;
 import dev.quorate.api.ClusterRole;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.lock.TimedLock;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.metadata.IssuedNumbers;
@@ -19,7 +20,13 @@ import dev.quorate.node.ClosedStates;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.WholeState;
+import dev.quorate.node.archive.ArchiveSegment;
+import dev.quorate.node.archive.BackupCatalog;
+import dev.quorate.node.coordination.Candidate;
+import dev.quorate.node.coordination.ClusterLock;
+import dev.quorate.node.coordination.Coordination;
 import dev.quorate.node.health.Problem.Kind;
+import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.service.Since;
 import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.GroupId;
@@ -45,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("needs:QUORATE_TEST_WEED")
 class StandbyIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration HOUR = Duration.ofHours(1);
 
     record Add(long amount) implements Write<Long> {}
 
@@ -79,10 +87,14 @@ class StandbyIT {
         }
 
         void start(Entity<Long> type) throws IOException {
+            start(Entities.of(type));
+        }
+
+        void start(Entities program) throws IOException {
             node =
                     Quorate.builder(home)
                             .setting("journal.segment", "8MiB")
-                            .machines(Entities.of(type))
+                            .machines(program)
                             .start();
             admin =
                     NodeAdmin.start(
@@ -197,12 +209,110 @@ class StandbyIT {
         assertThat(standby.refusal("backup", archive, "--continuous")).contains("another cluster");
     }
 
+    /// Rule S12.
+    @Test
+    void locksEndWithTheirClusterAndTimedOnesMove() throws InterruptedException {
+        Candidate early = standby.node.coordination().campaign("billing", "standby");
+        ClusterLock held = source.node.coordination().lock("job");
+        TimedLock timed = source.node.coordination().tryLockFor("nightly", HOUR).orElseThrow();
+
+        follow();
+        await().atMost(LIMIT).until(early.lost()::isDone);
+        source.run("standby", "hand-over");
+        assertThat(held.lost()).isDone();
+        standby.run("standby", "promote");
+
+        Coordination next = standby.node.coordination();
+        assertThat(next.tryLockFor("nightly", HOUR)).isEmpty();
+        assertThat(next.tryLock("nightly", Duration.ZERO)).isEmpty();
+        try (ClusterLock lock = next.lock("job");
+                Candidate leader = next.campaign("billing", "again")) {
+            assertThat(leader.awaitElected(LIMIT)).isTrue();
+            assertThat(List.of(lock.token(), leader.token()))
+                    .allMatch(token -> token > timed.token());
+        }
+    }
+
+    /// Rule S13.
+    @Test
+    void aStandbyHasTheUsersOfItsSourceAndNoOthers() {
+        source.run("user", "add", "amy", "--role", "admin");
+        standby.run("user", "add", "guest", "--role", "admin");
+        source.run("backup", archive, "--continuous");
+
+        assertThat(standby.run("standby", "follow", archive))
+                .contains("Removed, because the source lacks them: admin.user.guest.");
+        assertThat(standby.run("user", "list")).contains("amy").doesNotContain("guest");
+        assertThat(standby.refusal("user", "add", "guest", "--role", "admin"))
+                .contains("has the users of its source: change them there");
+
+        source.run("user", "remove", "amy");
+        await().atMost(LIMIT).until(() -> !standby.run("user", "list").contains("amy"));
+        source.run("user", "add", "bob", "--role", "admin");
+        source.run("standby", "hand-over");
+        assertThat(source.refusal("user", "remove", "bob")).contains("handed over");
+        standby.run("standby", "promote");
+
+        assertThat(standby.run("user", "list")).contains("bob");
+        standby.run("user", "remove", "bob");
+    }
+
+    /// Rule S14.
+    @Test
+    void aSourceThatWasDownAtThePromotionStartsClosed() throws IOException {
+        follow();
+        source.stop();
+        standby.run("standby", "promote", "--force");
+
+        source.start(COUNT);
+
+        requireClosed(source, ClusterRole.HANDED_OVER);
+    }
+
+    /// Rule S5.
+    @Test
+    void aStandbyChecksItsProgramAtOnceAndNeedsNoRetiredType() throws IOException {
+        Entity<Long> coupon = Entity.of("coupon", 0L).onWrite(Add.class, (one, _) -> one.set(1L));
+        follow();
+        for (Site site : List.of(standby, source)) {
+            site.stop();
+            site.start(Entities.of(COUNT, coupon));
+        }
+        source.node.entity(coupon, "c").ask(new Add(1));
+        standby.awaitWrites();
+        source.stop();
+        sites.remove(source);
+
+        standby.stop();
+        standby.start(COUNT);
+        var _ = Remedy.of(standby.home, Kind.STANDBY_STOPPED, "the source uses entity coupon");
+        assertThat(standby.refusal("standby", "promote", "--force")).contains("entity coupon");
+        assertThat(BackupCatalog.at(TargetAddress.of(Path.of(archive))).segments().head(0))
+                .extracting(ArchiveSegment.Header::ending)
+                .isEqualTo(ArchiveSegment.Ending.NONE);
+
+        standby.stop();
+        standby.start(Entities.of(COUNT).retire("coupon"));
+        await().atMost(LIMIT).until(() -> standby.node.role() == ClusterRole.ACTIVE);
+    }
+
+    @Test
+    void aBackupWithARetiredTypeIsRestored() throws IOException {
+        source.run("backup", archive);
+        standby.stop();
+        standby.start(Entities.of(Entity.of("other", 0L)).retire("count"));
+
+        assertThat(standby.run("restore", archive)).contains("estored");
+    }
+
     @Test
     void theDryRunOfAHandOverFailsWhereTheHandOverWould() {
         source.run("backup", archive, "--continuous");
         assertThat(source.run("standby", "hand-over", "--dry-run")).contains("After the hand-over");
         RestoreState restore = new RestoreState("b", 0, RestoreState.Stage.CLOSING);
-        WholeState.of(source.node).closedStates().replace(null, null, new RestoreStep(restore));
+        WholeState.of(source.node)
+                .closedStates()
+                .replace(null, null, List.of(new RestoreStep(restore)));
         assertThat(source.refusal("standby", "hand-over", "--dry-run"))
                 .contains("restore of backup b is incomplete");
     }
@@ -395,6 +505,7 @@ class StandbyIT {
         assertThat(standby.entries() - entries).isLessThanOrEqualTo(16);
         await().atMost(LIMIT)
                 .until(() -> standby.run("standby", "status").contains("its lag is 0.0 s"));
+        Remedy.awaitEnd(standby.home, Kind.STANDBY_LAGS, ""); // reports are up to 3 s old
         assertThat(standby.run("health")).doesNotContain("standby-", "restore-");
 
         source.stop();

@@ -1,8 +1,12 @@
 package dev.quorate.backup;
 
+import dev.quorate.metadata.ClientChange;
+import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.ServiceVersions;
+import dev.quorate.metadata.UnknownFields;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -12,10 +16,12 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /// What a backup holds beside the rows of its vShards.
@@ -24,24 +30,27 @@ import org.jspecify.annotations.Nullable;
 /// @param owners the group of each vShard
 /// @param undivided the groups with undivided data, which is among the rows of their lowest vShard
 /// @param shapes of the types of entities, as group 0 stores them
+/// @param timedLocks that a closed source leaves to its standby, as encoded entries; otherwise none
 public record BackupManifest(
         List<String> formats,
         List<GroupId> owners,
         List<GroupId> undivided,
         SavedMetadata metadata,
-        SortedMap<String, Bytes> shapes) {
+        SortedMap<String, Bytes> shapes,
+        List<Bytes> timedLocks) {
     /// A manifest without shapes.
     public BackupManifest(
             List<String> formats,
             List<GroupId> owners,
             List<GroupId> undivided,
             SavedMetadata metadata) {
-        this(formats, owners, undivided, metadata, new TreeMap<>());
+        this(formats, owners, undivided, metadata, new TreeMap<>(), List.of());
     }
 
     /// Begins the formats of machines that store tables.
     public static final String TABLES = "tables with ";
 
+    private static final int LOCKS_PER_ENTRY = 256;
     private static final String ENTITY = "entity ";
     private static final Pattern VERSIONED =
             Pattern.compile("(?:" + TABLES + ")?(?:entity|service) (.+) in version (\\d{1,9})");
@@ -151,6 +160,7 @@ public record BackupManifest(
     public boolean equalsExceptNumbers(BackupManifest other) {
         return formats.equals(other.formats)
                 && shapes.equals(other.shapes)
+                && timedLocks.equals(other.timedLocks)
                 && metadata.catalog().equals(other.metadata.catalog())
                 && metadata.settings().equals(other.metadata.settings());
     }
@@ -161,10 +171,9 @@ public record BackupManifest(
         for (String format : formats) {
             if (format.startsWith(ENTITY)) {
                 Matcher versioned = VERSIONED.matcher(format);
-                boolean isLater = versioned.matches();
                 versions.merge(
-                        isLater ? versioned.group(1) : format.substring(ENTITY.length()),
-                        isLater ? Integer.parseInt(versioned.group(2)) : 1,
+                        entityOf(format),
+                        versioned.matches() ? Integer.parseInt(versioned.group(2)) : 1,
                         Math::max);
             }
         }
@@ -173,7 +182,36 @@ public record BackupManifest(
 
     /// See [SavedMetadata#skippingNumbers].
     public BackupManifest skippingNumbers() {
-        return new BackupManifest(formats, owners, undivided, metadata.skippingNumbers(), shapes);
+        return new BackupManifest(
+                formats, owners, undivided, metadata.skippingNumbers(), shapes, timedLocks);
+    }
+
+    /// This manifest for a program that has retired some entity types, and never reads their rows.
+    public BackupManifest withoutEntities(Set<String> retired) {
+        List<String> rest =
+                formats.stream().filter(one -> !retired.contains(entityOf(one))).toList();
+        return new BackupManifest(rest, owners, undivided, metadata, shapes, timedLocks);
+    }
+
+    /// The entity type that a format names; empty for any other format.
+    private static String entityOf(String format) {
+        if (!format.startsWith(ENTITY)) {
+            return "";
+        }
+        Matcher versioned = VERSIONED.matcher(format);
+        return versioned.matches() ? versioned.group(1) : format.substring(ENTITY.length());
+    }
+
+    /// The [#timedLocks] for a view (rule S12).
+    public static List<Bytes> timedLocksIn(MetadataView view) {
+        if (ClosedState.endingClaims(view) == null) {
+            return List.of();
+        }
+        return view.registry().clients().holds().stream()
+                .filter(hold -> hold.isHeld(view.stampMicros()))
+                .gather(Gatherers.windowFixed(LOCKS_PER_ENTRY))
+                .map(some -> MetadataCodec.encode(new ClientChange.Adopt(some, UnknownFields.NONE)))
+                .toList();
     }
 
     /// Encodes the manifest, as described in `docs/formats/backup.md`.
@@ -184,9 +222,12 @@ public record BackupManifest(
             groups.forEach(group -> out.i64(group.value()));
         }
         metadata.write(out);
-        if (!shapes.isEmpty()) {
+        if (!shapes.isEmpty() || !timedLocks.isEmpty()) {
             out.i32(shapes.size());
             shapes.forEach((type, shape) -> out.text(type).bytes(shape));
+        }
+        if (!timedLocks.isEmpty()) {
+            out.list(timedLocks);
         }
         return out.finish();
     }
@@ -199,7 +240,8 @@ public record BackupManifest(
                 groups(in),
                 groups(in),
                 SavedMetadata.read(in),
-                shapes(in));
+                shapes(in),
+                in.hasMore() ? in.list() : List.of());
     }
 
     private static SortedMap<String, Bytes> shapes(BytesReader in) {

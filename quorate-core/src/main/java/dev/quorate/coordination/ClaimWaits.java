@@ -6,7 +6,6 @@ import dev.quorate.metadata.ClientTable;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.RegistryKey;
-
 import dev.quorate.metadata.rules.ClientRules;
 import java.time.Duration;
 import java.util.Comparator;
@@ -72,7 +71,8 @@ final class ClaimWaits {
 
     /// A claim; null if the view lacks it. Refuses the call if it is certainly gone.
     @Nullable ClientClaim find(ServedCall call, long session, long number) {
-        if (call.refuseSession(context.view, session, confirmation.covers(call))) {
+        if (call.refuseSession(context.view, session, confirmation.covers(call))
+                || call.refuseClosed(context.view)) {
             return null;
         }
         ClientTable table = context.view.registry().clients();

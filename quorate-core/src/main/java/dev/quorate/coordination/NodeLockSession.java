@@ -3,12 +3,12 @@ package dev.quorate.coordination;
 import static dev.quorate.coordination.CoordinationContext.BACKOFF_NANOS;
 import static dev.quorate.coordination.CoordinationContext.SECOND_NANOS;
 
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
-
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.types.Bytes;
 import java.util.HexFormat;
@@ -111,6 +111,7 @@ final class NodeLockSession {
 
     void advance() {
         expire(); // first: a late renewal must not revive what has expired
+        endInClosedCluster();
         renew();
         sweep();
         removals.values().removeIf(RetriedProposal::advance);
@@ -145,6 +146,17 @@ final class NodeLockSession {
         if (!validity.equals(Validity.NONE) && !validity.holds(context)) {
             validity = Validity.NONE;
             claims.values().stream().filter(RegistryClaim::isProposed).toList().forEach(this::end);
+        }
+    }
+
+    /// Rule S12. Group 0 refuses the claims that are still being created.
+    private void endInClosedCluster() {
+        if (!owned.isEmpty() && ClosedState.endingClaims(context.view) != null) {
+            owned.entrySet().stream()
+                    .filter(queue -> QueuedClaim.isExclusive(queue.getKey().kind()))
+                    .flatMap(queue -> queue.getValue().stream())
+                    .toList()
+                    .forEach(this::end);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.quorate.coordination;
 
 import dev.quorate.metadata.ClaimRefusal;
 import dev.quorate.metadata.ClientChange;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.Leftovers;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.QueuedClaim;
@@ -112,6 +113,7 @@ final class RegistryClaim {
     boolean isFirst() {
         List<RegistryValue> queue = context.queue(key.kind(), key.name());
         return state == State.OWNED
+                && ClosedState.endingClaims(context.view) == null
                 && !queue.isEmpty()
                 && queue.getFirst().key().equals(key)
                 && token < context.view.registry().clients().firstToken(key.kind(), key.name())

@@ -40,6 +40,7 @@ final class RenewalBatches {
 
     private boolean refuse(ServedCall call, long session) {
         return call.refuseSession(context.view, session, confirmation.covers(call))
+                || call.refuseClosed(context.view)
                 || context.view.registry().clients().claimsOf(session).stream()
                         .anyMatch(call::refuseRevoked);
     }

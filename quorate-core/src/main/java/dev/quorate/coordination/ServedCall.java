@@ -4,6 +4,7 @@ import dev.quorate.metadata.ClaimRefusal;
 import dev.quorate.metadata.ClaimSession;
 import dev.quorate.metadata.ClientClaim;
 import dev.quorate.metadata.ClientTable;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataOutcome;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.rules.ClientRules;
@@ -109,6 +110,18 @@ public final class ServedCall {
                 ClientRules.refusal(table, user, session, view.stampMicros());
         if (refusal != null && (isCurrent || session <= table.lastSession())) {
             refuse(refusal);
+        }
+        return isFinished;
+    }
+
+    /// Ends a session for its client if the cluster is closed. Group 0 keeps the claims until it
+    /// expires, since this reply may be lost (rule S12).
+    ///
+    /// @return whether the call has ended
+    boolean refuseClosed(MetadataView view) {
+        ClosedState closed = ClosedState.endingClaims(view);
+        if (closed != null) {
+            refuse(ClaimRefusal.ENDED.because("the session has ended: " + closed.refusal()));
         }
         return isFinished;
     }

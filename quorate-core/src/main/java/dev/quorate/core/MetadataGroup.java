@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Code;
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.CacheApplier;
 import dev.quorate.metadata.CommittedEntry;
 import dev.quorate.metadata.MetadataApplyStopped;
@@ -18,6 +19,7 @@ import dev.quorate.raft.RaftInput;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.session.KeptResults;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import java.util.ArrayList;
@@ -32,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// The complete state is stored on disk from time to time, as one durable unit with its index (rule
 /// R3), so that the log can be compacted and a restart replays only the entries after it.
 ///
-/// The state is stored after every 4,096 entries, and when the journal exceeds its budget.
+/// The state is stored after every 4,096 entries, when the journal exceeds its budget, and when an
+/// archive begins or ends.
 final class MetadataGroup implements Applier, MetadataListener {
     private static final long NO_REQUEST = 0;
 
@@ -50,6 +53,10 @@ final class MetadataGroup implements Applier, MetadataListener {
     private long savedIndex;
     private boolean saving;
     private boolean isOverShare;
+
+    /// Whether the state on disk differs in having an archive. A restarted node must know that
+    /// before group 0 has a leader (rule S14).
+    private boolean isSaveDue;
 
     private @Nullable GroupReplica batchOf;
     private long batchEnd;
@@ -147,6 +154,7 @@ final class MetadataGroup implements Applier, MetadataListener {
                 && position.index() - savedIndex >= minimum
                 && group.raft().appliedIndex() >= position.index()) {
             saving = true;
+            isSaveDue = false;
             turn.emit(new NodeEffect.KeepMetadata(now(group)));
         }
     }
@@ -212,6 +220,7 @@ final class MetadataGroup implements Applier, MetadataListener {
     public void changed(MetadataView before, MetadataView after) {
         changed |= !after.differsOnlyInLocksFrom(before);
         founded = after.founded();
+        isSaveDue |= hasArchive(before) != hasArchive(after);
         concernsClients |= after.registry().concernsClientsSince(before.registry());
         turn.emit(new NodeEffect.MetadataChanged(before, after));
         if (!before.founded() && after.founded()) {
@@ -219,6 +228,10 @@ final class MetadataGroup implements Applier, MetadataListener {
                     new Trace.Founded(
                             after.routing().groups().size() - 1, after.topology().nodes().size()));
         }
+    }
+
+    private static boolean hasArchive(MetadataView view) {
+        return ClusterFeature.COMPLETE_CLOSING.isIn(view.version()) && ArchiveSettings.isOn(view);
     }
 
     @Override
@@ -296,7 +309,7 @@ final class MetadataGroup implements Applier, MetadataListener {
             concernsClients = false;
             group.step(new RaftInput.AnnounceCommit());
         }
-        save(group, saveEvery);
+        save(group, isSaveDue ? 1 : saveEvery);
         freeShare(group);
         return group;
     }

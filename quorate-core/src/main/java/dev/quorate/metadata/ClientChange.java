@@ -147,6 +147,14 @@ public sealed interface ClientChange extends RegistryChange {
         }
     }
 
+    /// Takes over timed locks from a standby's source, each in place of this cluster's own on its
+    /// name (rule S12). Needs cluster version 8.
+    record Adopt(List<TimedHold> holds, UnknownFields unknown) implements ClientChange {
+        public Adopt {
+            holds = List.copyOf(holds);
+        }
+    }
+
     /// Removes a limited number of the sessions and timed locks whose time has passed.
     record Expire(UnknownFields unknown) implements ClientChange {}
 

@@ -4,6 +4,7 @@ import dev.quorate.api.ClusterRole;
 import dev.quorate.api.Outcome;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.MalformedBytes;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,22 @@ public sealed interface ClosedState permits StandbyState, HandOverState {
     /// The state of a cluster; null if it serves clients.
     static @Nullable ClosedState in(MetadataView view) {
         return of(view.registry().value(KEY));
+    }
+
+    /// The state of a closed cluster whose claims must end (rule S12); otherwise null.
+    static @Nullable ClosedState endingClaims(MetadataView view) {
+        return ClusterFeature.COMPLETE_CLOSING.isIn(view.version()) ? in(view) : null;
+    }
+
+    /// Whether a closed cluster still has claims on locks or elections, so that a process may take
+    /// itself for a holder. No other cluster may open meanwhile (rule S12).
+    static boolean awaitsClaims(MetadataView view) {
+        RegistryTable registry = view.registry();
+        return endingClaims(view) != null
+                && !(registry.valuesOf(QueuedClaim.LOCK).isEmpty()
+                        && registry.valuesOf(QueuedClaim.ELECTION).isEmpty()
+                        && registry.clients().claims().stream()
+                                .noneMatch(claim -> QueuedClaim.isExclusive(claim.kind())));
     }
 
     /// Decodes the value; null if there is none, or it is something else.
@@ -50,6 +67,10 @@ public sealed interface ClosedState permits StandbyState, HandOverState {
 
     /// Why clients and other operations are refused, and what to do.
     String refusal();
+
+    /// Whether only a source may change the users: they are a copy, or a standby would miss the
+    /// change (rule S13).
+    boolean refusesUsers();
 
     /// The content of the value.
     Bytes encode();

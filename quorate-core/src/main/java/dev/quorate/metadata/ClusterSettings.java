@@ -81,7 +81,9 @@ public final class ClusterSettings {
     }
 
     /// Whether a setting defines a user or a password.
-    static boolean isCredential(String key) {
+    ///
+    /// @hidden
+    public static boolean isCredential(String key) {
         return key.startsWith(ADMIN_USER)
                 || key.startsWith(REDIS_USER)
                 || key.equals(REDIS_PASSWORD);

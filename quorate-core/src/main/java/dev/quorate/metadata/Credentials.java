@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public record Credentials(Map<String, String> settings) {
     /// The setting with the rules of the Redis user `default`.
     public static final String DEFAULT_USER = ClusterSettings.REDIS_USER + "default";
+
+    /// Stands for the nodes of another cluster in the published password.
+    public static final String COPIED = "backup";
 
     static final String ENABLED = "on";
 
@@ -183,6 +187,27 @@ public record Credentials(Map<String, String> settings) {
         }
         // the backup may restrict the rights, but the password is the cluster's
         return present.isEmpty() || isOpen ? withOnly(chosen, publishedHash()) : present;
+    }
+
+    /// The settings that must change so that a standby has exactly its source's users (rule S13).
+    /// Only a password from the standby's own file stays, in place of the source's file.
+    ///
+    /// @param source the users of the source
+    /// @return the new value of each; empty to remove it
+    public SortedMap<String, String> mirroring(Map<String, String> source) {
+        SortedMap<String, String> next = new TreeMap<>(source);
+        List<String> holders = holdersIn(get(PUBLISHED));
+        if (!holders.isEmpty() && !holders.equals(List.of(COPIED))) {
+            Credentials theirs = new Credentials(source);
+            String rules = closed(theirs.get(DEFAULT_USER), publishedHash());
+            next.put(DEFAULT_USER, rotated(rules, theirs.publishedHash(), publishedHash()));
+            next.put(PUBLISHED, get(PUBLISHED));
+        }
+        settings.keySet().stream()
+                .filter(ClusterSettings::isCredential)
+                .forEach(name -> next.putIfAbsent(name, ""));
+        next.entrySet().removeIf(one -> one.getValue().equals(get(one.getKey())));
+        return next;
     }
 
     /// The published value after a node's start, as in `n1,n3 HASH` (rule U3). Only a node with a

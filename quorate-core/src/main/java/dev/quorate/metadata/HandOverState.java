@@ -82,6 +82,11 @@ public record HandOverState(Stage stage, long epoch, long closedMicros, String s
     }
 
     @Override
+    public boolean refusesUsers() {
+        return !isSealed();
+    }
+
+    @Override
     public Bytes encode() {
         return new BytesWriter()
                 .u8(TAG)

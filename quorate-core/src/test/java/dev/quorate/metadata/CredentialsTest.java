@@ -83,4 +83,31 @@ class CredentialsTest {
         settings.put(Credentials.DEFAULT_USER, "on #a +get");
         assertThat(RevivedUsers.in(settings)).isEmpty();
     }
+
+    /// Rule S13.
+    @Test
+    void aStandbyGetsTheUsersOfItsSourceAndKeepsOnlyItsOwnFile() {
+        String user = Credentials.DEFAULT_USER;
+        String file = ClusterSettings.REDIS_PASSWORD;
+        Map<String, String> source = Map.of(user, "on #theirs +get", file, "backup theirs");
+
+        assertThat(
+                        new Credentials(Map.of("redis.user.guest", "on", "color", "red"))
+                                .mirroring(source))
+                .isEqualTo(
+                        Map.of(
+                                user,
+                                "on #theirs +get",
+                                file,
+                                "backup theirs",
+                                "redis.user.guest",
+                                ""));
+        assertThat(new Credentials(source).mirroring(source)).isEmpty();
+        assertThat(new Credentials(source).mirroring(Map.of()))
+                .isEqualTo(Map.of(user, "", file, ""));
+        Credentials withFile = new Credentials(Map.of(file, "n1 own"));
+        assertThat(withFile.mirroring(source)).isEqualTo(Map.of(user, "on #own +get"));
+        assertThat(withFile.mirroring(Map.of(user, "on nopass")))
+                .isEqualTo(Map.of(user, "on #own"));
+    }
 }

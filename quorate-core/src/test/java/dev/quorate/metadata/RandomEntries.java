@@ -119,6 +119,17 @@ final class RandomEntries {
                             view.stampMicros());
             case CLIENT_REQUIRE_FREE ->
                     new ClientChange.RequireFree(pick(TABLES), 0, 0, UnknownFields.NONE);
+            case CLIENT_ADOPT ->
+                    new ClientChange.Adopt(
+                            List.of(
+                                    new TimedHold(
+                                            pick(TABLES),
+                                            "h" + number(2),
+                                            user,
+                                            view.index(),
+                                            view.stampMicros() + number(3_000_000),
+                                            0)),
+                            UnknownFields.NONE);
             case CLIENT_EXPIRE -> new ClientChange.Expire(UnknownFields.NONE);
             default -> new ClientChange.EndAll(UnknownFields.NONE);
         };

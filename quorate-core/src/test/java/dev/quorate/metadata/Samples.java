@@ -227,6 +227,11 @@ public final class Samples {
         kinds.put(
                 "client-require-free",
                 new ClientChange.RequireFree("report", 17, 1, UnknownFields.NONE));
+        kinds.put(
+                "client-adopt",
+                new ClientChange.Adopt(
+                        List.of(new TimedHold("report", "me", "shop", 17, 9_000_000, 2)),
+                        UnknownFields.NONE));
         kinds.put("client-end-all", new ClientChange.EndAll(UnknownFields.NONE));
         kinds.put("surrogate-alloc", new MetadataEntry.SurrogateAlloc(0, 1024));
         kinds.put("descriptor-lease-grant", new DescriptorChange.LeaseGrant(lease("t", 3, 1, 900)));

@@ -1,6 +1,7 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.kvsim.archive.CopiedArchiveRun;
+import dev.quorate.kvsim.archive.ReturningSourceRun;
 import dev.quorate.kvsim.archive.SimBank;
 import dev.quorate.kvsim.archive.StandbyRun;
 import dev.quorate.raft.RaftConfig;
@@ -17,12 +18,13 @@ import java.util.Map;
 /// follow its archive in an unreliable bucket. Nodes of all clusters crash, pause and lose their
 /// links in every stage.
 ///
-/// A promoted standby must have a state that the source has had. Checks rules S1 to S5, S9 and S10.
+/// A promoted standby must have a state that the source has had. Checks rules S1 to S5, S9, S10 and
+/// S13.
 public enum StandbyScenario implements CountingScenario {
     /// Operators hand over, cancel and promote at the same time. No write may be lost, and only one
     /// cluster may serve.
     ///
-    /// Checks rules S6, S7 and S8.
+    /// Checks rules S6, S7, S8 and S12.
     STANDBY_HAND_OVER,
 
     /// A standby is promoted by force, with or without a seal, while the source runs or after its
@@ -32,7 +34,13 @@ public enum StandbyScenario implements CountingScenario {
     /// an earlier state while the standby is within a batch. It must not open.
     ///
     /// Checks rules S4 and S8.
-    STANDBY_COPY;
+    STANDBY_COPY,
+
+    /// The standby is promoted by force while its source is idle, or down. That source must close
+    /// before it serves again, but also start without its archive.
+    ///
+    /// Checks rule S14.
+    STANDBY_SEAL;
 
     @Override
     public String label() {
@@ -48,13 +56,13 @@ public enum StandbyScenario implements CountingScenario {
                         .withRaftLimits(RaftConfig.Limits.DEFAULT);
         cluster.create(bank, config.resized(3, 2), Faults.NONE, 1, ClusterVersion.LATEST);
         List<SimBank> standbys = new ArrayList<>();
-        boolean hasCopy = this == STANDBY_COPY;
-        for (int left = !hasCopy && bank.random.chance(0.4) ? 2 : 1; left > 0; left--) {
+        boolean isSmall = this == STANDBY_COPY || this == STANDBY_SEAL;
+        for (int left = !isSmall && bank.random.chance(0.4) ? 2 : 1; left > 0; left--) {
             SimBank standby = new SimBank(cluster.another());
             standby.cluster.create(
                     standby,
                     config.resized(
-                            standbys.isEmpty() && !hasCopy ? 3 : 1, 1 + bank.random.nextInt(3)),
+                            standbys.isEmpty() && !isSmall ? 3 : 1, 1 + bank.random.nextInt(3)),
                     Faults.NONE,
                     1,
                     ClusterVersion.LATEST);
@@ -63,9 +71,13 @@ public enum StandbyScenario implements CountingScenario {
         try {
             return bank.play(
                     "the standby",
-                    hasCopy
-                            ? new CopiedArchiveRun(bank, standbys.getFirst())::play
-                            : new StandbyRun(bank, standbys, this)::play);
+                    switch (this) {
+                        case STANDBY_HAND_OVER, STANDBY_FORCED ->
+                                new StandbyRun(bank, standbys, this)::play;
+                        case STANDBY_COPY -> new CopiedArchiveRun(bank, standbys.getFirst())::play;
+                        case STANDBY_SEAL ->
+                                new ReturningSourceRun(bank, standbys.getFirst())::play;
+                    });
         } finally {
             standbys.forEach(SimBank::close);
         }

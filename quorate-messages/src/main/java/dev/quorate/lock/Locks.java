@@ -20,8 +20,8 @@ public interface Locks {
     /// @return empty if others held it all the time
     Optional<? extends FencedLock> tryLock(String name, Duration limit) throws InterruptedException;
 
-    /// Takes a lock for a fixed time, without waiting. It competes with [#lock] and [#tryLock]
-    /// for its name.
+    /// Takes a lock for a fixed time, without waiting. It competes with [#lock] and [#tryLock] for
+    /// its name.
     ///
     /// @return empty if it is held
     Optional<TimedLock> tryLockFor(String name, Duration time);

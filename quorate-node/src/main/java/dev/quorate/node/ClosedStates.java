@@ -46,10 +46,13 @@ public final class ClosedStates {
 
     /// Replaces the state, unless another node has changed it. Null stands for a cluster that
     /// serves clients.
-    ///
-    /// @param with further entries that take effect together with it
+    public void replace(@Nullable ClosedState before, @Nullable ClosedState after) {
+        replace(before, after, List.of());
+    }
+
+    /// Replaces the state, together with further entries.
     public void replace(
-            @Nullable ClosedState before, @Nullable ClosedState after, MetadataEntry... with) {
+            @Nullable ClosedState before, @Nullable ClosedState after, List<MetadataEntry> with) {
         RegistryValue stored = confirmedView().registry().value(ClosedState.KEY);
         if (!Objects.equals(ClosedState.of(stored), before)) {
             throw new WholeState.Failed(
@@ -62,7 +65,7 @@ public final class ClosedStates {
                         ? new RegistryChange.Remove(ClosedState.KEY, expected)
                         : new RegistryChange.Put(
                                 ClosedState.KEY, after.encode(), /* owner= */ null, expected));
-        entries.addAll(List.of(with));
+        entries.addAll(with);
         long _ =
                 commit(
                         zero,

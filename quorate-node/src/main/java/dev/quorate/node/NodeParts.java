@@ -12,6 +12,8 @@ import dev.quorate.lane.MetadataWorker;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
+import dev.quorate.node.archive.ArchiveTiming;
+import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.config.QuorateConfig;
@@ -185,7 +187,12 @@ final class NodeParts {
         long lastId = catalog.bootEpoch() << BOOT_EPOCH_SHIFT;
         gateway =
                 new RequestGateway(
-                        reactor, lastId, health::whyClosed, identityWatch::whyYields, boundary);
+                        reactor,
+                        lastId,
+                        health::whyClosed,
+                        identityWatch::whyYields,
+                        port.sealGate(),
+                        boundary);
         port.open(gateway);
         transactions = new JobRunner(gateway, view, loadMeter, mailbox::post);
         reactor.coordinateFor(transactions);
@@ -194,11 +201,28 @@ final class NodeParts {
         security = start.security(catalog, peers, port, this::isHeard);
         watchIdentity(security);
         serviceUpgrade = startServiceUpgrade(factory);
-        registration.start(serviceUpgrade::isAnnounced);
-        register("registration", registration::close, registration::trouble, "reactor");
+        startRegistration(registration, begun);
         registerAppliers();
         reporter = reporter();
         started = true;
+    }
+
+    /// A node is ready, and takes locks, only after its registration. So that waits for rule S14.
+    private void startRegistration(NodeRegistration registration, Begun begun) {
+        if (begun.way() == NodeDirectory.Way.RETURNS) {
+            new SealCheck(view.view(), gateway, port, BackupCatalog::at, ArchiveTiming.DEFAULT)
+                    .start(() -> registration.update(port.view()));
+        }
+        registration.start(
+                () -> serviceUpgrade.isAnnounced() && port.whyAwaitingArchive().isEmpty());
+        register(
+                "registration",
+                registration::close,
+                () -> {
+                    String waiting = port.whyAwaitingArchive();
+                    return waiting.isEmpty() ? registration.trouble() : waiting;
+                },
+                "reactor");
     }
 
     /// The core refuses a command for which this method throws.

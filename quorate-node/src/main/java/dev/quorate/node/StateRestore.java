@@ -1,7 +1,9 @@
 package dev.quorate.node;
 
+import dev.quorate.backup.BackupManifest;
 import dev.quorate.backup.MetadataRestore;
 import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
@@ -77,6 +79,13 @@ public final class StateRestore {
         if (!refusal.isEmpty()) {
             throw new WholeState.Failed(refusal);
         }
+    }
+
+    /// What this node's program must be able to read of a manifest.
+    ///
+    /// @hidden
+    public BackupManifest needed(BackupManifest manifest) {
+        return entities == null ? manifest : manifest.withoutEntities(entities.retired());
     }
 
     /// Begins to use the versions of entity types that rows may have, so that no node with an
@@ -284,6 +293,20 @@ public final class StateRestore {
                     throw failed;
                 }
             }
+        }
+    }
+
+    /// Takes over the timed locks of a standby's source. It may be repeated until the standby ends.
+    ///
+    /// @param entries see [BackupManifest#timedLocks]
+    /// @hidden
+    public void adoptTimedLocks(StandbyState standby, List<Bytes> entries) {
+        for (Bytes entry : entries) {
+            commit(
+                    new MetadataEntry.Batch(
+                            List.of(
+                                    new RestoreStep(standby.restore()),
+                                    MetadataCodec.decode(entry))));
         }
     }
 

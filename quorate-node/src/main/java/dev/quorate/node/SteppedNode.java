@@ -7,13 +7,14 @@ import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
+import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.RemoteParts;
 import dev.quorate.node.call.ResultLimits;
 import dev.quorate.node.call.ServiceUpgrade;
-import dev.quorate.node.call.stepped.SteppedSequences;
+import dev.quorate.node.call.stepped.SteppedCoordinator;
 import dev.quorate.node.health.HealthMonitor;
 import dev.quorate.node.health.NodeSample;
 import dev.quorate.node.memory.BudgetGate;
@@ -63,6 +64,7 @@ public final class SteppedNode implements Cluster {
     private @Nullable ServiceBudget budget;
     private @Nullable EntityHost entities;
     private @Nullable RemoteParts remote;
+    private @Nullable SteppedCoordinator coordinator;
     private long bootEpoch;
     private boolean seesEveryEntry;
     private @Nullable LongSupplier clusterMicros;
@@ -88,7 +90,9 @@ public final class SteppedNode implements Cluster {
         tracker = new ViewTracker(cluster, self);
         NodeBoundary boundary = new NodeBoundary(scheduler::nanos);
         zero = new MetadataPort(tracker, boundary);
-        gateway = new RequestGateway(new Inputs(), lastRequestId, () -> "", () -> "", boundary);
+        gateway =
+                new RequestGateway(
+                        new Inputs(), lastRequestId, () -> "", () -> "", zero.sealGate(), boundary);
         zero.open(gateway);
         load = new LoadMeter(scheduler.nanos());
         transactions = new JobRunner(gateway, tracker, load, core);
@@ -192,6 +196,11 @@ public final class SteppedNode implements Cluster {
         return new StateRestore(gateway, zero, wholeState(), vshards, entities, versions);
     }
 
+    /// Starts the [SealCheck] of a node that has restarted.
+    public void startSealCheck(SealCheck.Archives archives, ArchiveTiming timing) {
+        new SealCheck(view(), gateway, zero, archives, timing).start(() -> {});
+    }
+
     /// Announces this node's services, once, before [#newTransactionClient].
     public ServiceUpgrade startServices(long bootEpoch, StateMachineFactory machines) {
         ServiceUpgrade upgrade =
@@ -246,12 +255,20 @@ public final class SteppedNode implements Cluster {
                         budget == null ? null : new BudgetGate(budget, shards, scheduler),
                         zero,
                         turn -> scheduler.after(0, turn),
-                        new SteppedSequences(zero, new NodeBoot(self, bootEpoch), scheduler),
+                        coordinator(),
                         procedures::byName,
                         () -> {
                             throw new IllegalStateException(
                                     "a stepped node runs no procedure that is a query");
                         });
+    }
+
+    /// The locks and sequences of this node.
+    public SteppedCoordinator coordinator() {
+        if (coordinator == null) {
+            coordinator = new SteppedCoordinator(zero, new NodeBoot(self, bootEpoch), scheduler);
+        }
+        return coordinator;
     }
 
     @Override

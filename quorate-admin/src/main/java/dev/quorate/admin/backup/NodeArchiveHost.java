@@ -10,7 +10,6 @@ import dev.quorate.node.UnknownException;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.BackupDrafts;
-import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.node.backup.ArchiveClient;
 import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.node.objects.TargetAddress;
@@ -114,15 +113,6 @@ final class NodeArchiveHost implements StandbyHost {
     @Override
     public boolean mayLoad() {
         return node.awaitReady(Duration.ZERO) && !ObserverRights.isObserver(state.view(), self());
-    }
-
-    @Override
-    public String restoreUsers(SavedUsers users, long restore) {
-        try {
-            return users.restoreInto(node.settings(), restore);
-        } catch (RejectedException | UnknownException failed) {
-            throw new WholeState.Failed("the users are not restored yet: " + failed.getMessage());
-        }
     }
 
     @Override

@@ -10,7 +10,6 @@ import dev.quorate.node.archive.ArchivePlan;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.ArchiveStatus;
 import dev.quorate.node.archive.ArchiveTiming;
-import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.node.archive.SegmentFolder;
 import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.BackupFailed;
@@ -57,14 +56,7 @@ final class SegmentArchive implements RunningArchive {
                         new ReplicaFollower.Bounds(
                                 BYTES_MAX, REPLICA_WAIT, Long.MAX_VALUE, ROUND_BYTES),
                         isStarter);
-        users =
-                node.settings()
-                        .all()
-                        .listen((before, after) -> {
-                            if (!SavedUsers.of(after).equals(SavedUsers.of(before))) {
-                                driver.usersChanged(SavedUsers.of(after));
-                            }
-                        });
+        users = node.settings().all().listen((_, _) -> driver.noteUsers());
         driver.start(CLOCK_COMPARED.minus(node.status().uptime()));
         if (!isStarter && plan.target().isPlainDirectory()) {
             Thread.ofVirtual().name("quorate-archive-upgrade").start(this::awaitEarlierWriter);

@@ -1,10 +1,12 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.metadata.HandOverState;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.ArchiveTiming;
+import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.node.standby.HandOver;
@@ -17,6 +19,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -74,12 +78,24 @@ public final class StandbyJobs implements AutoCloseable {
 
     String follow(TargetAddress source) throws IOException {
         requireLoader();
+        SortedSet<String> removed = users();
         StandbyState state = commands.follow(source);
         driver.wake();
-        return "This cluster is the standby of cluster %s, and serves no clients. It loads the backup of %s, and then all later changes. `quorate standby status` shows how far it is."
+        removed.removeAll(users());
+        return "This cluster is the standby of cluster %s, has its users, and serves no clients.%s It loads the backup of %s, and then all later changes. `quorate standby status` shows how far it is."
                 .formatted(
                         state.source().cluster(),
+                        removed.isEmpty()
+                                ? ""
+                                : " Removed, because the source lacks them: "
+                                        + String.join(", ", removed)
+                                        + ".",
                         instant(state.base().micros()).truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    private SortedSet<String> users() {
+        MetadataView view = host.state().closedStates().confirmedView();
+        return new TreeSet<>(SavedUsers.of(view.settings()).settings().keySet());
     }
 
     /// Says what a promotion would lose, and begins it.
@@ -107,6 +123,9 @@ public final class StandbyJobs implements AutoCloseable {
         String stop = " Stop the source if it still runs: ";
         if (head == null) {
             return lossWithoutSeal(state)
+                    + (state.loader().isStopped()
+                            ? " The standby has stopped: " + sentence(state.loader().problem())
+                            : "")
                     + " The archive is not sealed."
                     + stop
                     + "nothing else keeps both clusters from taking writes.";
@@ -172,7 +191,9 @@ public final class StandbyJobs implements AutoCloseable {
         return refusing(() -> {
             if (!acts) {
                 handOver.dryRun();
-                return "After the hand-over, this cluster refuses all clients. No write is lost. It"
+                return "After the hand-over, this cluster refuses all clients. No write is lost."
+                        + " Its locks end: the hand-over waits until the sessions of clients that"
+                        + " hold some have expired, by default for up to 15 s. It"
                         + " cannot see its standby: check that `quorate standby status` shows no"
                         + " problem there.";
             }

@@ -97,7 +97,11 @@ public final class LocksService implements HttpService {
                 for (int place = 0; place < queue.size(); place++) {
                     QueuedClaim claim = queue.get(place);
                     claims.add(
-                            listed(key, place == 0 && claim.token() < timedToken, claim, nowMicros));
+                            listed(
+                                    key,
+                                    place == 0 && claim.token() < timedToken,
+                                    claim,
+                                    nowMicros));
                 }
             }
         }

@@ -361,7 +361,8 @@ public final class StandbyCommand {
 
     private static String describeSource(StandbyDocument now) {
         if (isAt(now, HandOverState.Stage.CLOSING, HandOverState.Stage.DRAINING)) {
-            return "This cluster is closed, and archives its last writes.";
+            return "This cluster is closed. It waits for the end of its locks, and archives its"
+                    + " last writes.";
         }
         if (isAt(now, HandOverState.Stage.HANDED_OVER)) {
             return "This cluster is closed, and the archive has all its writes. Next, run `quorate"

@@ -84,6 +84,18 @@ final class ClientFields {
                 from.unknown());
     }
 
+    static FieldWriter writeAdopt(FieldWriter to, ClientChange.Adopt e) {
+        return to.sequence(1, e.holds().stream().map(ClientFields::hold).toList());
+    }
+
+    static ClientChange.Adopt readAdopt(FieldReader from) {
+        List<TimedHold> holds = new ArrayList<>();
+        for (ByteBuffer part : from.sequence(1)) {
+            holds.add(readStoredHold(new FieldReader("timed lock", part)));
+        }
+        return new ClientChange.Adopt(holds, from.unknown());
+    }
+
     static FieldWriter table(ClientTable table) {
         return new FieldWriter()
                 .sequence(1, table.sessions().stream().map(ClientFields::session).toList())

@@ -483,7 +483,13 @@ public enum EntryKind {
             (to, e) -> to.text(1, e.name()).number(2, e.session()).number(3, e.number()),
             from ->
                     new ClientChange.RequireFree(
-                            from.text(1), from.number(2), from.number(3), from.unknown()));
+                            from.text(1), from.number(2), from.number(3), from.unknown())),
+    CLIENT_ADOPT(
+            169,
+            ClusterVersion.V8,
+            ClientChange.Adopt.class,
+            ClientFields::writeAdopt,
+            ClientFields::readAdopt);
 
     private static final List<EntryKind> ALL = List.of(values());
 

@@ -25,8 +25,8 @@ public final class ClientRules {
 
     private ClientRules() {}
 
-    /// The entry that removes what has expired, if anything has. Its log time also ends a timed lock
-    /// for which claims wait. It may be proposed repeatedly.
+    /// The entry that removes what has expired, if anything has. Its log time also ends a timed
+    /// lock for which claims wait. It may be proposed repeatedly.
     ///
     /// @param estimateMicros estimate of log time
     public static List<MetadataEntry> expired(MetadataView view, long estimateMicros) {
@@ -70,6 +70,7 @@ public final class ClientRules {
             case ClientChange.RequireFree free -> requireFree(draft, free);
             case ClientChange.Release release -> release(draft, table, release);
             case ClientChange.Hold hold -> TimedLockRules.apply(draft, table, hold);
+            case ClientChange.Adopt adopt -> store(draft, TimedLockRules.adopt(table, adopt));
             case ClientChange.Expire _ -> store(draft, expire(table, draft.nowMicros));
             case ClientChange.EndAll _ -> store(draft, endAll(table));
         };

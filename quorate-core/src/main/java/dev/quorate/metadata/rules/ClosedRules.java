@@ -17,10 +17,11 @@ import dev.quorate.metadata.RestoreStep;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.MarkedCause;
 import org.jspecify.annotations.Nullable;
 
-/// Rules for a standby, and for a source that hands over to one: what they refuse (rules S1 and
-/// S10), and when they may begin and end.
+/// Rules for a standby, and for a source that hands over to one: what they refuse (rules S1, S10
+/// and S13), and when they may begin and end.
 final class ClosedRules {
     private ClosedRules() {}
 
@@ -34,6 +35,11 @@ final class ClosedRules {
         }
         if (entry instanceof RegistryChange.Put put && put.key().equals(ClosedState.KEY)) {
             return refusalOfState(draft, ClosedState.decode(put.content(), draft.index));
+        }
+        if (entry instanceof MetadataEntry.SetClusterSetting setting
+                && ClusterSettings.isCredential(setting.key())
+                && ClusterFeature.COMPLETE_CLOSING.isIn(draft.version)) {
+            return refusalOfUsers(draft);
         }
         ClosedState closed = needsOpenCluster(draft, entry) ? stateOf(draft) : null;
         return closed == null || (isRestoring && isOpening(closed))
@@ -68,17 +74,31 @@ final class ClosedRules {
                     ClusterSettings.isOfApplication(setting.key());
             case RegistryChange.Put put ->
                     put.key().kind().equals(IssuedNumbers.SEQUENCE)
-                            || (isExclusive(put.key().kind())
+                            || (QueuedClaim.isExclusive(put.key().kind())
                                     && draft.registry.value(put.key()) == null);
-            case ClientChange.Claim claim -> isExclusive(claim.kind());
-            case ClientChange.Hold hold -> hold.number() == 0;
+            case ClientChange.Claim claim -> QueuedClaim.isExclusive(claim.kind());
+            case ClientChange.Hold hold ->
+                    hold.number() == 0 || ClusterFeature.COMPLETE_CLOSING.isIn(draft.version);
             case RestoreStep step -> step.next().stage() == RestoreState.Stage.CLOSING;
             default -> false;
         };
     }
 
-    private static boolean isExclusive(String kind) {
-        return kind.equals(QueuedClaim.LOCK) || kind.equals(QueuedClaim.ELECTION);
+    /// Rule S13. A standby's loader changes users in the entry that stores its state.
+    private static @Nullable Rejected refusalOfUsers(MetadataDraft draft) {
+        RegistryValue stored = draft.registry.value(ClosedState.KEY);
+        ClosedState closed = ClosedState.of(stored);
+        if (stored == null
+                || closed == null
+                || !closed.refusesUsers()
+                || stored.changedIndex() == draft.index) {
+            return null;
+        }
+        return conflict(
+                closed instanceof StandbyState
+                        ? MarkedCause.STANDBY.marker()
+                                + "and has the users of its source: change them there"
+                        : closed.refusal());
     }
 
     private static @Nullable Rejected refusalOfState(

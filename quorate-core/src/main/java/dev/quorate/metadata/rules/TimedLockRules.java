@@ -21,6 +21,20 @@ final class TimedLockRules {
         return hold.number() == 0 ? hold(draft, table, hold) : keep(draft, table, hold);
     }
 
+    /// No quota applies: the source has admitted these locks.
+    static ClientTable adopt(ClientTable table, ClientChange.Adopt adopt) {
+        ClientTable next = table;
+        for (TimedHold hold : adopt.holds()) {
+            for (TimedHold own = next.newestHold(hold.name());
+                    own != null;
+                    own = next.newestHold(hold.name())) {
+                next = next.without(own);
+            }
+            next = next.with(hold);
+        }
+        return next;
+    }
+
     /// The table without as many records of ended locks as a new claim or lock needs the room of
     /// (rule C9). The older half goes at once, so that few requests have to search.
     static ClientTable withRoom(MetadataDraft draft, ClientTable table, String user, int bytes) {

@@ -10,6 +10,7 @@ import dev.quorate.metadata.BackupPlans;
 import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.metadata.Credentials;
 import dev.quorate.metadata.GroupMerge;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.IssuedNumbers;
@@ -33,12 +34,17 @@ import org.junit.jupiter.api.Test;
 class ClosedRulesTest {
     private static final long MINUTE = 60_000_000;
     private static final MetadataEntry MOVE = new VShardMove.Prepare(v(0), g(1), g(2), 1);
+    private static final MetadataEntry USER =
+            new MetadataEntry.SetClusterSetting(ClusterSettings.ADMIN_USER + "amy", "x");
     private static final List<MetadataEntry> REFUSED =
             List.of(
                     MOVE,
                     new GroupMerge.Begin(g(1), g(2)),
                     new RestoreStep(new RestoreState("b", 0, RestoreState.Stage.CLOSING)),
                     new MetadataEntry.SetClusterSetting("color", "red"),
+                    USER,
+                    new MetadataEntry.SetClusterSetting(Credentials.DEFAULT_USER, "on nopass"),
+                    new MetadataEntry.SetClusterSetting(ClusterSettings.REDIS_PASSWORD, ""),
                     new MetadataEntry.SurrogateAlloc(0, 5),
                     new ClientChange.Hold("", "job", "me", 0, 1_000_000, 0),
                     put(new RegistryKey(QueuedClaim.LOCK, "job", "1"), Bytes.EMPTY),
@@ -83,16 +89,32 @@ class ClosedRulesTest {
             assertThat(codeAt(source, 1, entry)).as("%s", entry).isEqualTo(Code.CONFLICT);
             assertThat(codeAt(following, 1, entry)).as("%s", entry).isEqualTo(Code.CONFLICT);
         }
-        assertThat(
-                        codeAt(
-                                following,
-                                1,
-                                new MetadataEntry.SetClusterSetting(
-                                        ClusterSettings.ADMIN_USER + "amy", "x")))
-                .isNull();
         assertThat(ClosedState.in(following.view())).isEqualTo(standby);
         assertThat(ClosedState.in(source.view()))
                 .isEqualTo(new HandOverState(HandOverState.Stage.CLOSING, source.index(), 0, ""));
+    }
+
+    /// Rule S13.
+    @Test
+    void usersChangeWithTheStateOfAStandbyAndAfterASeal() {
+        assertThat(codeAt(following, 1, new MetadataEntry.Batch(List.of(put(standby), USER))))
+                .isNull();
+        assertThat(codeAt(applied(open, put(HandOverState.fencing("other"))), 1, USER)).isNull();
+    }
+
+    @Test
+    void theEntriesOfVersion7KeepTheirResults() {
+        MetadataState held =
+                applied(
+                        RestoreRulesTest.cluster(ClusterVersion.V7),
+                        new ClientChange.Hold("", "job", "me", 0, MINUTE, 0));
+        MetadataEntry extension = new ClientChange.Hold("", "job", "me", 1, MINUTE, 0);
+        MetadataState source = applied(held, put(HandOverState.BEGUN));
+
+        assertThat(codeAt(source, 1, USER)).isNull();
+        assertThat(codeAt(source, 1, extension)).isNull();
+        assertThat(codeAt(applied(open, put(HandOverState.BEGUN)), 1, extension))
+                .isEqualTo(Code.CONFLICT);
     }
 
     @Test

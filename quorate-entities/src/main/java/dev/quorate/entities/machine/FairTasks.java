@@ -135,12 +135,17 @@ final class FairTasks {
 
     /// A running attempt has timed out, and keeps its thread until [#hungEnded].
     void timedOut(Flow flow, Duration timeout, long nowNanos) {
-        ended(flow);
-        hung.add(flow, 1);
+        interrupted(flow);
         penalties.putLast(
                 flow,
                 new Penalty(
                         nowNanos + PENALTY.plus(timeout).toNanos(), /* endsWithSuccess= */ false));
+    }
+
+    /// Like [#timedOut], for an attempt that is not to blame.
+    void interrupted(Flow flow) {
+        ended(flow);
+        hung.add(flow, 1);
     }
 
     void hungEnded(Flow flow) {

@@ -133,10 +133,17 @@ final class TaskRunner {
                 return "its node has not compared its class with the stored one yet";
             } else if (port.zero.closed() != null) {
                 return "the cluster is closed";
+            } else if (!port.zero.whyAwaitingArchive().isEmpty()) {
+                return "its node has not read the archive since its start";
             }
             return TaskPause.causeIn(port.zero.view()).isEmpty() && !isPaused(name)
                     ? ""
                     : "tasks are paused";
+        }
+
+        @Override
+        public boolean isClosed() {
+            return port.zero.closed() != null;
         }
 
         @Override

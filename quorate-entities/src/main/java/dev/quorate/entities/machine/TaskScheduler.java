@@ -110,6 +110,8 @@ final class TaskScheduler {
         STORING,
         INTERRUPTED,
         HUNG,
+        /// It was interrupted because the cluster is closed, which is no failure of the task.
+        CLOSED,
         /// It was interrupted because the node stops.
         STOPPED
     }
@@ -326,6 +328,9 @@ final class TaskScheduler {
                 fail(attempt, timeoutOf(attempt), TaskProgress.NONE);
             } else if (status.state() == State.HUNG) {
                 releaseHung(attempt);
+            } else if (status.state() == State.CLOSED) {
+                release(attempt);
+                suspended.add(task.probedAt(WaitingTask.UNPROBED)); // the cluster may reopen
             }
         }
         plan();
@@ -338,6 +343,12 @@ final class TaskScheduler {
 
     private TaskProgress asHung(TaskAttempt attempt) {
         return attempt.progress().hung(node.self().value(), node.process());
+    }
+
+    private void release(TaskAttempt attempt) {
+        if (attempt.progress().isRunning()) {
+            store(attempt, OutboxChange.releasing(attempt.progress()));
+        }
     }
 
     private void releaseHung(TaskAttempt attempt) {
@@ -374,7 +385,11 @@ final class TaskScheduler {
 
     private void interrupt(TaskAttempt attempt, State next) {
         WaitingTask task = statusOf(attempt).task();
-        classOf(task).timedOut(task.flow(), attempt.definition.timeout(), nowNanos);
+        if (next == State.CLOSED) {
+            classOf(task).interrupted(task.flow());
+        } else {
+            classOf(task).timedOut(task.flow(), attempt.definition.timeout(), nowNanos);
+        }
         hung.merge(task.ticket().name(), 1, Integer::sum);
         leave(attempt, next);
         effects.add(new Interrupt(attempt));
@@ -386,7 +401,10 @@ final class TaskScheduler {
             fail(one, timeoutOf(one), asHung(one));
         }
         for (TaskAttempt one : attemptsIn(State.RUNNING)) {
-            if (nowNanos - statusOf(one).sinceNanos() >= one.definition.timeout().toNanos()) {
+            if (node.isClosed()) { // S11
+                interrupt(one, State.CLOSED);
+            } else if (nowNanos - statusOf(one).sinceNanos()
+                    >= one.definition.timeout().toNanos()) {
                 interrupt(one, State.INTERRUPTED);
             }
         }
@@ -409,7 +427,7 @@ final class TaskScheduler {
     private void exits(TaskAttempt attempt) {
         switch (attempts.containsKey(attempt) ? statusOf(attempt).state() : State.STORING) {
             case RUNNING -> interrupt(attempt, State.STOPPED);
-            case INTERRUPTED, HUNG -> leave(attempt, State.STOPPED);
+            case INTERRUPTED, HUNG, CLOSED -> leave(attempt, State.STOPPED);
             case LOGGING, STORING, STOPPED -> {
                 return;
             }
@@ -434,11 +452,9 @@ final class TaskScheduler {
                 }
                 case RUNNING -> {
                     interrupt(one, State.STOPPED);
-                    if (one.progress().isRunning()) {
-                        store(one, OutboxChange.releasing(one.progress()));
-                    }
+                    release(one);
                 }
-                case LOGGING, STORING, STOPPED -> {}
+                case LOGGING, STORING, CLOSED, STOPPED -> {}
             }
         }
     }

@@ -33,6 +33,9 @@ final class TaskStep {
         /// Why the node starts no task of a class; empty if it may.
         String obstacleOf(String name);
 
+        /// Whether the cluster is a standby, or is handed over.
+        boolean isClosed();
+
         /// Whether an operator has paused the class.
         boolean isPaused(String name);
     }

@@ -56,6 +56,9 @@ final class SimArchiveHost implements StandbyHost {
     private String archiveId = "";
     private boolean isIdle = true;
 
+    /// Before the archive's driver begins.
+    Supplier<Duration> archiveDelay = () -> Duration.ZERO;
+
     /// The feed of this node.
     final ArchiveFeed feed;
 
@@ -96,7 +99,7 @@ final class SimArchiveHost implements StandbyHost {
             Optional.ofNullable(archive).ifPresent(ArchiveDriver::close);
             archiveId = plan.id();
             archive = new ArchiveDriver(this, plan, run.timing, run.bounds, /* isStarter= */ false);
-            archive.start(Duration.ZERO);
+            archive.start(archiveDelay.get());
         }
         process.after(LOOK_NANOS, this::followSetting);
     }
@@ -204,6 +207,9 @@ final class SimArchiveHost implements StandbyHost {
                 for (VShardId vshard : isOfClone ? List.<VShardId>of() : CommandMix.VSHARDS) {
                     files.write(vshard, cut.pieces(vshard, 2_000));
                 }
+                if (bank.cluster.hasEdition(4)) {
+                    files.write(SavedUsers.of(state().confirmed().settings()));
+                }
                 backup = files.publish(cut, bank.cluster.id(), position, version);
             }
         }
@@ -260,11 +266,6 @@ final class SimArchiveHost implements StandbyHost {
     @Override
     public boolean mayLoad() {
         return true;
-    }
-
-    @Override
-    public String restoreUsers(SavedUsers users, long restore) {
-        return "";
     }
 
     @Override

@@ -17,12 +17,15 @@ import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.node.Procedures;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.BackupFailed;
+import dev.quorate.node.call.ResultLimits;
 import dev.quorate.node.standby.StandbyDriver;
 import dev.quorate.node.standby.StandbyHost;
 import dev.quorate.raft.Entry;
 import dev.quorate.read.ExportRequest;
+import dev.quorate.service.Services;
 import dev.quorate.session.GroupEntry;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardTable;
@@ -56,6 +59,10 @@ final class SimSite {
 
     final SimBank bank;
     final SimCluster cluster;
+    final SimClaims claims;
+
+    /// How long a node waits after its start before it works on the archive.
+    Duration archiveDelay = Duration.ZERO;
 
     /// Whether the nodes run the later program.
     boolean isUpgraded;
@@ -92,11 +99,17 @@ final class SimSite {
         this.run = run;
         this.bank = bank;
         cluster = bank.cluster;
+        claims = new SimClaims(this);
         bank.whenStarted =
                 process -> {
                     process.node.seeEveryEntry();
                     SimArchiveHost host =
                             new SimArchiveHost(run, bank, bucket, process, this::formats);
+                    if (cluster.hasEdition(4)) {
+                        host.archiveDelay = () -> archiveDelay;
+                        process.node.startRemote(Services.of(), Procedures.of(), ResultLimits.NONE);
+                        process.node.startSealCheck(host::open, run.timing);
+                    }
                     StandbyDriver driver = new StandbyDriver(host, run.timing);
                     nodes.put(process.id, new Node(host, driver));
                     process.after(0, driver::start);

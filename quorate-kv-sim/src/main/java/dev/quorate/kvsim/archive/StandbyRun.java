@@ -12,6 +12,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RestoreStep;
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.metadata.TimedHold;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.SegmentFolder;
 import dev.quorate.node.archive.SegmentReader;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 public final class StandbyRun {
     private static final Duration BOUND = Duration.ofSeconds(12);
 
+    /// For so long, the locks of a crashed node remain.
+    private static final Duration NODE_SESSION = Duration.ofSeconds(15);
+
     private final ArchiveRun archive;
     private final SimBank bank;
     private final SimCluster cluster;
@@ -44,6 +48,11 @@ public final class StandbyRun {
     private final List<SimSite> sites;
     private final boolean isPlanned;
     private final Set<SimSite> cancelled = new HashSet<>();
+    private final SimUsers users = new SimUsers();
+
+    /// Whether locks are taken. A closing then waits for the expiry of sessions.
+    private final boolean hasClaims;
+
     private boolean isStriking;
     private long issued;
 
@@ -53,6 +62,7 @@ public final class StandbyRun {
         cluster = bank.cluster;
         random = bank.random;
         isPlanned = scenario == StandbyScenario.STANDBY_HAND_OVER;
+        hasClaims = cluster.hasEdition(4) && cluster.isOneIn(3);
         archive = new ArchiveRun(bank, ArchiveScenario.ARCHIVE);
         source = siteOf(bank);
         standbys = others.stream().map(this::siteOf).toList();
@@ -65,6 +75,7 @@ public final class StandbyRun {
 
     /// Checks each change of any group 0, and strikes at some changes of a stage.
     private void changed(SimSite site, @Nullable ClosedState before) {
+        checkUsersAndClaims(site, before);
         List<SimSite> opened = standbys.stream().filter(one -> one.opened != null).toList();
         if (opened.size() > 1) {
             throw cluster.unsafe("two standbys are promoted");
@@ -99,6 +110,44 @@ public final class StandbyRun {
         }
         if (isStriking && !stageOf(before).equals(stageOf(site.state())) && random.chance(0.25)) {
             site.cluster.after(random.nextLong(10_000_000), site::strike);
+        }
+    }
+
+    /// Rules S12 and S13.
+    private void checkUsersAndClaims(SimSite site, @Nullable ClosedState before) {
+        if (site == source) {
+            users.sourceChanged(source);
+            return;
+        }
+        users.standbyChanged(site);
+        if (before == null || !site.isPromoted()) {
+            return;
+        }
+        if (!site.claims.trusted().isEmpty()) {
+            throw cluster.unsafe("a standby opens with holders: " + site.claims.trusted());
+        }
+        if (isPlanned) {
+            users.requireLast(site);
+            if (!source.claims.trusted().isEmpty()) {
+                throw cluster.unsafe("the source still has holders: " + source.claims.trusted());
+            }
+            List<TimedHold> timed = SimClaims.timedLocksIn(source.view);
+            if (!SimClaims.timedLocksIn(site.view).containsAll(timed)) {
+                throw cluster.unsafe("the standby opens without some of " + timed);
+            }
+            if (source.claims.lastToken() > 0 && !timed.isEmpty()) {
+                bank.count("hand-overs of locks");
+            }
+        }
+    }
+
+    /// Starts the changes of users and locks in all clusters.
+    private void useAll() {
+        if (cluster.hasEdition(4)) {
+            bank.repeat(Duration.ofMillis(150), () -> users.change(random.pick(sites)));
+        }
+        if (hasClaims) {
+            sites.forEach(site -> bank.repeat(Duration.ofMillis(400), site.claims::act));
         }
     }
 
@@ -137,6 +186,7 @@ public final class StandbyRun {
 
     public void play() {
         standbys.forEach(site -> site.cluster.simulation().heal());
+        useAll();
         archive.begin();
         bank.repeat(Duration.ofMillis(200), () -> issue(random.pick(sites)));
         standbys.forEach(site -> bank.repeat(Duration.ofMillis(200), () -> keepFollowing(site)));
@@ -173,7 +223,7 @@ public final class StandbyRun {
     }
 
     private void await(String what, BooleanSupplier condition) {
-        await(what, BOUND, condition);
+        await(what, hasClaims ? BOUND.plus(NODE_SESSION) : BOUND, condition);
     }
 
     private void await(String what, Duration limit, BooleanSupplier condition) {
@@ -212,6 +262,7 @@ public final class StandbyRun {
     private void calm() {
         bank.stop();
         bank.repeat(Duration.ofMillis(200), bank::transfer);
+        useAll();
         standbys.forEach(site -> bank.repeat(Duration.ofMillis(200), () -> keepFollowing(site)));
     }
 
@@ -479,6 +530,9 @@ public final class StandbyRun {
                 || IssuedNumbers.lastToken(promoted)
                         <= IssuedNumbers.lastToken(source.view)) { // S9
             throw cluster.unsafe("the standby may issue the numbers of its source again");
+        }
+        if (IssuedNumbers.lastToken(promoted) < source.claims.lastToken()) {
+            throw cluster.unsafe("the standby's tokens begin below " + source.claims.lastToken());
         }
         bank.count(isPlanned ? "planned promotions" : "forced promotions");
         if (standbys.size() > 1) {

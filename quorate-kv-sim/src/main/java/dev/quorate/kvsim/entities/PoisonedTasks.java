@@ -11,6 +11,9 @@ import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
+import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.HandOverState;
+import dev.quorate.metadata.RegistryChange;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimConfig;
 import dev.quorate.types.GroupId;
@@ -27,7 +30,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// One task ends the process that runs it, and a supervisor restarts each node after a while. There
-/// are no other faults. Some runs stop nodes in order, pause the class, or delay a task instead.
+/// are no other faults. Some runs stop nodes in order, pause the class, close the cluster, or delay
+/// a task instead.
 public final class PoisonedTasks {
     private static final String TYPE = "photo";
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -46,7 +50,9 @@ public final class PoisonedTasks {
         SLOW,
         BROKEN,
         /// It takes longer than the run.
-        ENDLESS
+        ENDLESS,
+        /// It runs until it is interrupted; its next attempt ends at once.
+        INTERRUPTIBLE
     }
 
     record Upload(Content content) implements Write<String> {}
@@ -75,6 +81,7 @@ public final class PoisonedTasks {
 
     private @Nullable StoreProcess lastProcess;
     private int begun;
+    private boolean isInterrupted;
 
     /// Whether the broken task ends its process after its timeout.
     private boolean isLate;
@@ -105,6 +112,13 @@ public final class PoisonedTasks {
         }
         attempts.add(task.attempt());
         lastProcess = process;
+        if (resize.content() == Content.INTERRUPTIBLE) {
+            while (attempts.size() == 1 && !isInterrupted) {
+                process.sleep(SECOND / 20);
+                isInterrupted = Thread.interrupted();
+            }
+            return new Resized();
+        }
         if (resize.content() == Content.BROKEN) {
             process.sleep(
                     isLate ? TIMEOUT.toNanos() + SECOND / 2 : program.random.nextLong(SECOND / 10));
@@ -132,6 +146,10 @@ public final class PoisonedTasks {
         int kind = program.random.nextInt(7);
         isLate = kind == 3;
         program.startWithoutFaults(config);
+        if (cluster.hasEdition(4) && !isLate && cluster.isOneIn(5)) {
+            close();
+            return;
+        }
         switch (kind) {
             case 0 -> restartInOrder();
             case 1 -> pause();
@@ -244,6 +262,28 @@ public final class PoisonedTasks {
             cluster.simulation().crash(node).restart(node);
         }
         program.count("orderly stops");
+    }
+
+    /// Rule S11: the closing of the cluster ends an attempt, which counts neither as a result nor
+    /// as a failure.
+    private void close() {
+        upload("a", Content.INTERRUPTIBLE);
+        cluster.await("the attempt", LIMIT, () -> attempts.isEmpty() ? "none has begun" : "");
+        NodeId node = program.nodes().getFirst();
+        cluster.propose(
+                node,
+                new RegistryChange.Put(
+                        ClosedState.KEY,
+                        HandOverState.fencing("standby").encode(),
+                        /* owner= */ null,
+                        RegistryChange.ABSENT));
+        cluster.simulation().run(Duration.ofSeconds(1));
+        require(isInterrupted, "a task goes on in a closed cluster");
+        cluster.propose(node, new RegistryChange.Remove(ClosedState.KEY, RegistryChange.ANY));
+        cluster.simulation().run(Duration.ofSeconds(1));
+        awaitItems("the end of the task", List::isEmpty);
+        require(attempts.size() == 2, "the interrupted task has not run once more");
+        program.count("tasks that a closing has interrupted");
     }
 
     private void pause() {

@@ -3,6 +3,7 @@ package dev.quorate.listener.client;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Credentials;
 import dev.quorate.metadata.MetadataCodec;
@@ -103,6 +104,10 @@ public final class SharedPassword {
     private boolean publish() {
         if ((publishedIndex >= 0 || hash.isEmpty()) && entry() == null) {
             return true;
+        }
+        ClosedState closed = ClosedState.in(views.get());
+        if (closed != null && closed.refusesUsers()) {
+            return false; // the file applies on this node meanwhile
         }
         // a view that is still being replayed would bring old rules back
         Outcome read =

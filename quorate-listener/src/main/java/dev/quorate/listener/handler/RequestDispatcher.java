@@ -48,6 +48,7 @@ public class RequestDispatcher {
                     "q.batch",
                     "q.call",
                     "q.changes",
+                    "q.claim",
                     "q.try",
                     "q.hold",
                     "q.next",

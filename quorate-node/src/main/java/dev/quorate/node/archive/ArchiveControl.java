@@ -156,6 +156,9 @@ final class ArchiveControl {
         /// Reads the heartbeat.
         record ReadHeartbeat() implements Effect {}
 
+        /// Looks for a segment after the head, such as a seal. Without one, it reads the heartbeat.
+        record ReadSuccessor(ArchiveSegment.Header head) implements Effect {}
+
         /// Begins a check in the background, unless one runs. Its result follows a later sleep.
         record Survey(long headMicros, List<Object> inputs) implements Effect {}
 
@@ -216,6 +219,9 @@ final class ArchiveControl {
         @Nullable Long storedNanos;
 
         long changedNanos;
+
+        /// When it last made sure that no seal follows the head.
+        long unsealedNanos;
 
         /// No change up to this time is missing in the archive.
         long completeMicros;
@@ -473,9 +479,7 @@ final class ArchiveControl {
             }
             now.completeMicros = round.untilMicros();
             progressNanos = facts.nanos();
-            return List.of(
-                    new Effect.SendHeartbeat(Objects.requireNonNull(head)),
-                    new Effect.ReadHeartbeat());
+            return rest(now, Objects.requireNonNull(head), facts);
         }
         ArchiveSegment.Header header = header(now, read, facts);
         ArchiveSegment segment =
@@ -492,6 +496,19 @@ final class ArchiveControl {
         now.manifest = read.manifest();
         now.stored = new Stored(header, round.drained(), hasChanges, read.handOver());
         return List.of(new Effect.Store(segment, coverage != null && coverage.hasOverflow()));
+    }
+
+    /// A writer that stores nothing would meet a seal only with its next segment (rule S14).
+    private List<Effect> rest(Writing now, ArchiveSegment.Header last, Facts facts) {
+        boolean looks =
+                facts.hasStandbys()
+                        && facts.nanos() - now.unsealedNanos >= timing.takeover().toNanos();
+        if (looks) {
+            now.unsealedNanos = facts.nanos();
+        }
+        return List.of(
+                new Effect.SendHeartbeat(last),
+                looks ? new Effect.ReadSuccessor(last) : new Effect.ReadHeartbeat());
     }
 
     /// Whether a standby or a hand-over waits for a segment, although no row has changed.
@@ -576,6 +593,7 @@ final class ArchiveControl {
             upkeep.changed(facts.nanos());
         }
         now.storedNanos = facts.nanos();
+        now.unsealedNanos = facts.nanos();
         now.completeMicros = stored.header().untilMicros();
         List<Effect> effects = new ArrayList<>();
         if (!stored.drained().isEmpty()) {

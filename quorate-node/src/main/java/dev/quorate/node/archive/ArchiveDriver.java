@@ -55,6 +55,7 @@ public final class ArchiveDriver implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile ArchiveStatus status;
     private @Nullable ReplicaFollower follower;
+    private @Nullable SavedUsers noted;
 
     /// Creates the driver of a node.
     ///
@@ -112,8 +113,16 @@ public final class ArchiveDriver implements AutoCloseable {
         creates = true;
     }
 
-    /// The cluster's users have changed.
-    public void usersChanged(SavedUsers all) {
+    /// Notes the cluster's present users, if they have changed.
+    public synchronized void noteUsers() {
+        SavedUsers all = SavedUsers.of(host.state().view().settings());
+        if (!all.equals(noted)) {
+            addUsers(all);
+        }
+    }
+
+    private synchronized void addUsers(SavedUsers all) {
+        noted = all;
         SavedUsers.Since change = new SavedUsers.Since(host.state().nowMicros(), all);
         while (!users.offerLast(change)) {
             users.pollLast();
@@ -183,6 +192,11 @@ public final class ArchiveDriver implements AutoCloseable {
             }
             case ArchiveControl.Effect.ReadHeartbeat _ -> {
                 return new ArchiveControl.Input.HeartbeatRead(host.groups().heartbeat(host.self()));
+            }
+            case ArchiveControl.Effect.ReadSuccessor(ArchiveSegment.Header head) -> {
+                return catalog().segments().isContinued(head)
+                        ? new ArchiveControl.Input.Superseded()
+                        : execute(new ArchiveControl.Effect.ReadHeartbeat());
             }
             case ArchiveControl.Effect.Sleep(long nanos) -> {
                 sleep(nanos);
@@ -264,7 +278,7 @@ public final class ArchiveDriver implements AutoCloseable {
                         .continuing(follow.anchors());
         // changes of users while no node wrote count from now on
         users.removeIf(change -> change.micros() <= afterMicros);
-        usersChanged(SavedUsers.of(host.state().view().settings()));
+        addUsers(SavedUsers.of(host.state().view().settings()));
     }
 
     private ArchiveControl.Input read(long archivedMicros) {
@@ -278,6 +292,8 @@ public final class ArchiveDriver implements AutoCloseable {
         List<String> formats =
                 ClusterFeature.STANDBYS.isIn(host.state().view().version()) ? host.formats() : null;
         ChangeSource.Round round = source.round(archivedMicros);
+        // the report of a change may be late, and a final segment must have it (rule S13)
+        noteUsers();
         List<SavedUsers.Since> changed = new ArrayList<>();
         users.drainTo(changed);
         return new ArchiveControl.Input.Read(

@@ -32,6 +32,7 @@ final class CurrentManifest {
         Known last = known;
         if (last == null
                 || ClosedState.in(view) != null
+                || ClosedState.in(last.view()) != null
                 || nowNanos - last.nanos() >= timing.abandoned().toNanos()
                 || view.catalog() != last.view().catalog()
                 || !view.settings().equals(last.view().settings())
@@ -45,7 +46,8 @@ final class CurrentManifest {
                                     List.of(),
                                     List.of(),
                                     SavedMetadata.of(view),
-                                    shapes),
+                                    shapes,
+                                    BackupManifest.timedLocksIn(view)),
                             nowNanos);
             known = last;
         }

@@ -49,7 +49,9 @@ public record SavedUsers(SortedMap<String, String> settings) {
         String password = all.getOrDefault(ClusterSettings.REDIS_PASSWORD, "");
         if (!password.isEmpty()) {
             // a node of another cluster would remove its own number, and with it the password
-            users.put(ClusterSettings.REDIS_PASSWORD, password.replaceFirst("^\\S*", "backup"));
+            users.put(
+                    ClusterSettings.REDIS_PASSWORD,
+                    password.replaceFirst("^\\S*", Credentials.COPIED));
         }
         return new SavedUsers(users);
     }

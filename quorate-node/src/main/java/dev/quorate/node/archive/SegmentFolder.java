@@ -220,6 +220,11 @@ public final class SegmentFolder {
         throw new IOException("the last segment in " + this + " keeps changing");
     }
 
+    /// Whether a segment follows this one. It needs no listing.
+    boolean isContinued(ArchiveSegment.Header head) throws IOException {
+        return objects.read(SegmentName.after(head.untilMicros()).toString()) != null;
+    }
+
     /// Tells a standby that its seal is the head of the location that the source writes, and not
     /// only of a copy (rule S8).
     void acknowledge(String standby) throws IOException {

@@ -135,7 +135,8 @@ public final class ClusterExport {
                     owners,
                     List.copyOf(undivided),
                     SavedMetadata.of(metadata),
-                    ProgramShapes.forBackup(metadata));
+                    ProgramShapes.forBackup(metadata),
+                    /* timedLocks= */ List.of());
         }
 
         private Cut open(List<GroupId> groupOfVShard) {

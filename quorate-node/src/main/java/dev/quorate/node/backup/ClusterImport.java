@@ -55,7 +55,9 @@ public final class ClusterImport {
                     "the backup of an application needs cluster version 4: see `quorate upgrade`");
         }
         restore.requireReadable(manifest.shapes());
-        long number = restore.begin(name, owners -> check(target, owners, manifest, metadata));
+        long number =
+                restore.begin(
+                        name, owners -> check(target, owners, restore.needed(manifest), metadata));
         String remarks =
                 " Warning: catalog, settings and sequences are not restored before cluster version"
                         + " 4.";
@@ -87,7 +89,11 @@ public final class ClusterImport {
         return restore.begin(
                 StandbyState.RESTORE,
                 owners ->
-                        check(target, owners, manifest, new MetadataRestore(manifest.metadata())));
+                        check(
+                                target,
+                                owners,
+                                restore.needed(manifest),
+                                new MetadataRestore(manifest.metadata())));
     }
 
     private static void check(

@@ -80,8 +80,8 @@ final class StandbyProblems {
         String remedy =
                 switch (state.stage()) {
                     case CLOSING, DRAINING ->
-                            "Wait until the archive has its last writes, or run `quorate standby"
-                                    + " hand-over --cancel`.";
+                            "Wait until its locks have ended and the archive has its last writes,"
+                                    + " or run `quorate standby hand-over --cancel`.";
                     case HANDED_OVER ->
                             "Run `quorate standby promote` on the standby, or `quorate standby"
                                     + " hand-over --cancel` here.";

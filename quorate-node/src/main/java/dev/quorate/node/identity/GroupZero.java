@@ -63,6 +63,12 @@ public interface GroupZero {
         return ClosedState.in(view());
     }
 
+    /// Why this node serves nothing yet, since a standby may have taken over while it was down
+    /// (rule S14); empty if it may serve.
+    default String whyAwaitingArchive() {
+        return "";
+    }
+
     /// Proposes an entry and waits for the outcome, for some seconds at most.
     Outcome propose(MetadataEntry entry);
 

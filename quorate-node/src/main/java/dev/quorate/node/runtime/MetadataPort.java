@@ -41,6 +41,7 @@ public final class MetadataPort
 
     private final ViewTracker tracker;
     private final NodeBoundary boundary;
+    private final SealGate sealGate = new SealGate(this);
     private final Object changed = new Object();
 
     /// Notified of every view; [#changed] is not if only locks have changed.
@@ -191,6 +192,16 @@ public final class MetadataPort
     @Override
     public @Nullable ClosedState closed() {
         return closed;
+    }
+
+    /// The gate that follows this node's view.
+    public SealGate sealGate() {
+        return sealGate;
+    }
+
+    @Override
+    public String whyAwaitingArchive() {
+        return sealGate.whyWaiting();
     }
 
     @Override

@@ -35,6 +35,7 @@ public final class RequestGateway {
     private final AtomicLong lastRequestId;
     private final Supplier<String> closed;
     private final Supplier<String> suspended;
+    private final SealGate sealGate;
     private final Executor callbacks;
     private final NodeBoundary boundary;
     private final boolean awaitsResults;
@@ -45,17 +46,20 @@ public final class RequestGateway {
     ///   late answer from a peer could be matched to another request
     /// @param closed why requests are refused; empty while they are accepted
     /// @param suspended the same for a cause that may end
+    /// @param sealGate refuses requests while a standby may have taken over
     public RequestGateway(
             RequestQueue reactor,
             long lastRequestId,
             Supplier<String> closed,
             Supplier<String> suspended,
+            SealGate sealGate,
             NodeBoundary boundary) {
         this(
                 reactor,
                 new AtomicLong(lastRequestId),
                 closed,
                 suspended,
+                sealGate,
                 Runnable::run,
                 boundary,
                 /* awaitsResults= */ false);
@@ -66,6 +70,7 @@ public final class RequestGateway {
             AtomicLong lastRequestId,
             Supplier<String> closed,
             Supplier<String> suspended,
+            SealGate sealGate,
             Executor callbacks,
             NodeBoundary boundary,
             boolean awaitsResults) {
@@ -75,6 +80,7 @@ public final class RequestGateway {
         this.lastRequestId = lastRequestId;
         this.closed = closed;
         this.suspended = suspended;
+        this.sealGate = sealGate;
         this.callbacks = callbacks;
     }
 
@@ -82,7 +88,14 @@ public final class RequestGateway {
     /// on the reactor thread, which must never block.
     public RequestGateway completingOn(Executor executor) {
         return new RequestGateway(
-                reactor, lastRequestId, closed, suspended, executor, boundary, awaitsResults);
+                reactor,
+                lastRequestId,
+                closed,
+                suspended,
+                sealGate,
+                executor,
+                boundary,
+                awaitsResults);
     }
 
     /// The same gateway for [dev.quorate.node.Shards#awaitingResults].
@@ -92,6 +105,7 @@ public final class RequestGateway {
                 lastRequestId,
                 closed,
                 suspended,
+                sealGate,
                 callbacks,
                 boundary,
                 /* awaitsResults= */ true);
@@ -118,6 +132,11 @@ public final class RequestGateway {
     /// Whether requests are accepted at all.
     public boolean isOpen() {
         return closed.get().isEmpty();
+    }
+
+    /// See [SealGate#refusal()].
+    public @Nullable Rejected refusalOfData() {
+        return sealGate.refusal();
     }
 
     public CompletableFuture<Outcome> submit(
@@ -203,6 +222,10 @@ public final class RequestGateway {
         why = why.isEmpty() ? suspended.get() : why;
         if (!why.isEmpty()) {
             return refuse(Code.STOPPING, Retry.LATER, why);
+        }
+        Rejected gated = sealGate.refusal(input, payload);
+        if (gated != null) {
+            return CompletableFuture.completedFuture(gated);
         }
         if (payload.length() > PeerCodec.PAYLOAD_BYTES_MAX) {
             return refuse(

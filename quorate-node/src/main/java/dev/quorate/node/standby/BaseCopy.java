@@ -109,7 +109,6 @@ final class BaseCopy {
     /// Loads the rest of the backup. If that is damaged or deleted, it records a later one, and
     /// fails.
     static void load(LoaderClaim claim) throws IOException {
-        claim.requireReadable(claim.kept().manifest());
         BackupCatalog catalog =
                 claim.catalog()
                         .through(

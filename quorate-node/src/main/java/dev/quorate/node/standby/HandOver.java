@@ -98,7 +98,7 @@ public record HandOver(StandbyHost host, ArchiveTiming timing) {
             states.replace(
                     present,
                     present.at(HandOverState.Stage.REOPENING),
-                    new MetadataEntry.SetClusterSetting(ArchiveSettings.ARCHIVE, ""));
+                    List.of(new MetadataEntry.SetClusterSetting(ArchiveSettings.ARCHIVE, "")));
         } else if (present.stage() != HandOverState.Stage.REOPENING) {
             boolean mayBeFinal = present.stage() != HandOverState.Stage.CLOSING;
             states.replace(
@@ -124,6 +124,9 @@ public record HandOver(StandbyHost host, ArchiveTiming timing) {
         MetadataView view = states.confirmedView();
         // a seal may arrive while vShards move; no further move begins
         if (!state.equals(ClosedState.in(view)) || !view.vshardMoves().rows().isEmpty()) {
+            return;
+        }
+        if (state.stage() == HandOverState.Stage.CLOSING && ClosedState.awaitsClaims(view)) { // S12
             return;
         }
         List<VShardId> all = host.restore().vshards();

@@ -2,11 +2,14 @@ package dev.quorate.node.standby;
 
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.metadata.Credentials;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
+import dev.quorate.metadata.SettingVersions;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.node.backup.BackupFailed;
@@ -44,16 +47,35 @@ record KeptMetadata(BackupManifest manifest, SavedUsers users) {
                 segment.users().isEmpty() ? users : segment.users().getLast().users());
     }
 
-    /// The entries that store it in place of what a view has.
+    /// The entries that give a standby these users and no others; none if it has them (rule S13).
+    List<MetadataEntry> userEntries(MetadataView view) {
+        List<MetadataEntry> entries = new ArrayList<>();
+        new Credentials(view.settings())
+                .mirroring(users.settings())
+                .forEach((name, value) ->
+                        entries.add(
+                                SettingVersions.versioned(
+                                        new MetadataEntry.SetClusterSetting(name, value),
+                                        RegistryChange.ANY)));
+        if (!entries.isEmpty()) {
+            // closes the connections that the earlier users have opened
+            entries.add(
+                    new MetadataEntry.SetClusterSetting(
+                            ClusterSettings.USERS_RESTORED, "standby " + view.index()));
+        }
+        return entries;
+    }
+
+    /// The entries that store it in place of what a view has, and put its users in force.
     ///
     /// @throws BackupFailed if it is too large
-    MetadataEntry[] entries(MetadataView view) {
+    List<MetadataEntry> entries(MetadataView view) {
         Bytes all =
                 Compression.compress(
                         new BytesWriter().bytes(manifest.encode()).bytes(users.encode()).finish());
         if (all.length() > BYTES_MAX) {
             throw new BackupFailed(
-                    "the catalog, settings and sequences of the source exceed %d MiB when compressed: write a smaller checkpoint of its catalog, take a backup, and follow again"
+                    "the catalog, settings, sequences and timed locks of the source exceed %d MiB when compressed: write a smaller checkpoint of its catalog, take a backup, and follow again"
                             .formatted(BYTES_MAX >> 20));
         }
         List<MetadataEntry> entries = new ArrayList<>();
@@ -68,7 +90,8 @@ record KeptMetadata(BackupManifest manifest, SavedUsers users) {
         while (view.registry().value(keyOf(entries.size())) != null) {
             entries.add(new RegistryChange.Remove(keyOf(entries.size()), RegistryChange.ANY));
         }
-        return entries.toArray(MetadataEntry[]::new);
+        entries.addAll(userEntries(view));
+        return entries;
     }
 
     private static RegistryKey keyOf(int part) {

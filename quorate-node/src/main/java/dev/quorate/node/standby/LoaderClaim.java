@@ -2,7 +2,6 @@ package dev.quorate.node.standby;
 
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.metadata.ClosedState;
-import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.node.ClosedShards;
@@ -47,7 +46,7 @@ final class LoaderClaim {
             throw lost();
         }
         kept = KeptMetadata.in(view);
-        states.replace(before, state);
+        states.replace(before, state, kept.userEntries(view));
         recordedNanos = host.scheduler().nanos();
         shards = host.restore().shards(state.number(), state.loader().attempt());
     }
@@ -94,12 +93,11 @@ final class LoaderClaim {
     void record(StandbyState next, KeptMetadata metadata) {
         StandbyState renewed = next.with(next.loader().renewed(host.state().nowMicros()));
         ClosedStates states = host.state().closedStates();
+        MetadataView view = states.confirmedView();
         states.replace(
                 state,
                 renewed,
-                metadata.equals(kept)
-                        ? new MetadataEntry[0]
-                        : metadata.entries(states.confirmedView()));
+                metadata.equals(kept) ? metadata.userEntries(view) : metadata.entries(view));
         state = renewed;
         kept = metadata;
         recordedNanos = host.scheduler().nanos();
@@ -129,7 +127,9 @@ final class LoaderClaim {
     /// start (rule S5).
     ///
     /// @throws NewerSource if they cannot
-    void requireReadable(BackupManifest manifest) {
+    void requireReadable(BackupManifest stored) {
+        StateRestore restore = host.restore();
+        BackupManifest manifest = restore.needed(stored);
         MetadataView view = host.state().view();
         List<String> own = BackupManifest.formatsAt(view.version(), host.formats());
         if (manifest.refusal(own, List.of()) != null) {
@@ -139,7 +139,6 @@ final class LoaderClaim {
                                     .filter(one -> !own.contains(one))
                                     .collect(Collectors.joining(", ")));
         }
-        StateRestore restore = host.restore();
         try {
             restore.requireReadable(manifest.shapes());
         } catch (WholeState.Failed other) {

@@ -3,6 +3,7 @@ package dev.quorate.node.standby;
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.backup.MetadataRestore;
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.archive.ArchiveSegment;
@@ -225,6 +226,11 @@ final class Promotion {
                             + " open: restore a backup instead");
         }
         claim.requireReadable(claim.kept().manifest());
+        // S12: those of the time before `follow` have tokens below the source's
+        while (ClosedState.awaitsClaims(host.state().view())) {
+            host.scheduler().sleep(claim.timing.round().toNanos() / 4);
+            claim.renew();
+        }
         StandbyState.Progress progress = claim.state().progress();
         claim.record(
                 claim.state()
@@ -247,6 +253,7 @@ final class Promotion {
         StateRestore restore = host.restore();
         MetadataRestore metadata = new MetadataRestore(manifest.metadata());
         restore.loadMetadata(StandbyState.RESTORE, state.number(), metadata);
+        restore.adoptTimedLocks(state, manifest.timedLocks());
         String loss = state.loader().problem();
         String remarks =
                 (loss.isEmpty()
@@ -257,8 +264,7 @@ final class Promotion {
                         + (metadata.fits(host.state().view())
                                 ? ""
                                 : " Warning: the catalog has changes of this cluster, which are"
-                                        + " kept.")
-                        + host.restoreUsers(claim.kept().users(), state.number());
+                                        + " kept.");
         long micros = state.progress().checkpointMicros();
         restore.shards(state.number()).open(restore.vshards(), micros);
         String sentence =

@@ -80,7 +80,7 @@ public record StandbyCommands(StandbyHost host) {
                                 host.state().nowMicros(),
                                 "",
                                 /* isStopped= */ false));
-        states.replace(null, state, base.metadata().entries(view));
+        states.replace(null, state, base.metadata().entries(states.confirmedView()));
         return state;
     }
 

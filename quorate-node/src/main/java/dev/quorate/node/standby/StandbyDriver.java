@@ -138,6 +138,10 @@ public final class StandbyDriver implements AutoCloseable {
             requireArchive(before);
             adopted = before.claimedBy(host.self(), 0);
             claim = new LoaderClaim(host, timing, before, () -> isClosed);
+            if (claim.state().stage() != StandbyState.Stage.OPENING) {
+                // S5: the program may have changed, and a promotion must fail before it seals
+                claim.requireReadable(claim.kept().manifest());
+            }
             if (claim.state().stage() == StandbyState.Stage.COPYING) {
                 BaseCopy.load(claim);
             }
@@ -184,6 +188,7 @@ public final class StandbyDriver implements AutoCloseable {
                     || (pauseNanos == shortestNanos
                             && state.progress().tail() != StandbyState.Tail.CHANGES)) {
                 batches.requireEnd();
+                claim.requireReadable(claim.kept().manifest()); // tasks are registered at any time
                 claim.record(
                         state.working().with(state.progress().caughtUp(host.state().nowMicros())));
             }

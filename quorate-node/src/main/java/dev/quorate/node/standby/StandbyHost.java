@@ -2,7 +2,6 @@ package dev.quorate.node.standby;
 
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.archive.ArchiveHost;
-import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.types.NodeId;
 
@@ -19,9 +18,6 @@ public interface StandbyHost extends ArchiveHost {
 
     /// Whether this node may load: it has started, and may change users.
     boolean mayLoad();
-
-    /// See [SavedUsers#restoreInto].
-    String restoreUsers(SavedUsers users, long restore);
 
     /// Lets this cluster spread its vShards now, because it cannot while it is a standby.
     void endCompactness();

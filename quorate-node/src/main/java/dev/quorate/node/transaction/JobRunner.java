@@ -84,11 +84,14 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
                 job.result.thenAccept(
                         value -> count(request.served().apply(value), job.sinceNanos));
         List<GroupId> owners = view.view().groupOfVShard();
+        Outcome.Rejected gated = gateway.refusalOfData();
         if (isAbandoned || !gateway.isOpen()) {
             end(
                     job.id,
                     new Outcome.Rejected(
                             Code.STOPPING, Retry.LATER, null, "the node is not serving"));
+        } else if (gated != null) { // S14
+            end(job.id, gated);
         } else if (jobs.size() > JOBS_MAX) {
             end(
                     job.id,

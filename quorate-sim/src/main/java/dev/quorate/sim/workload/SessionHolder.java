@@ -177,7 +177,10 @@ public final class SessionHolder {
         long own = ++number;
         ClaimKind kind = cluster.random().pick(List.of(ClaimKind.LOCK, ClaimKind.ELECTION));
         Duration wait = cluster.random().pick(List.of(Duration.ZERO, WAIT));
-        ask(own, kind, node -> node.claim(USER, session, own, kind, SessionCheck.CLAIMED, "", wait));
+        ask(
+                own,
+                kind,
+                node -> node.claim(USER, session, own, kind, SessionCheck.CLAIMED, "", wait));
         if (cluster.random().chance(0.1)) {
             release(own); // it may overtake the claim
         }

@@ -12,16 +12,19 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/// The sequences of a node that has no thread for its [Coordinator], as in a simulator.
-public final class SteppedSequences implements RemoteParts.Numbers {
+/// The [Coordinator] of a node that has no thread for it, as in a simulator.
+public final class SteppedCoordinator implements RemoteParts.Numbers {
     private final MachineDriver<Coordinator> driver;
     private final Map<Long, CompletableFuture<CallResult>> results = new HashMap<>();
+    private final Map<Long, Runnable> losses = new HashMap<>();
     private long lastId;
 
     /// Creates the only coordinator of this start of the node.
-    public SteppedSequences(MetadataPort zero, NodeBoot self, Scheduler scheduler) {
+    public SteppedCoordinator(MetadataPort zero, NodeBoot self, Scheduler scheduler) {
         driver =
                 new MachineDriver<>(
                         zero,
@@ -40,14 +43,27 @@ public final class SteppedSequences implements RemoteParts.Numbers {
             own.send(propose);
         } else if (effect instanceof CoordinationEffect.Finished(long id, CallResult result)) {
             Objects.requireNonNull(results.remove(id)).complete(result);
+        } else if (effect instanceof CoordinationEffect.Lost(long holding)) {
+            Optional.ofNullable(losses.remove(holding)).ifPresent(Runnable::run);
         }
     }
 
     @Override
     public CompletableFuture<CallResult> call(CoordinationCall call, Duration limit) {
+        return call(call, limit, /* lost= */ null);
+    }
+
+    /// Begins a call that gets a holding.
+    ///
+    /// @param lost runs when that ends
+    public CompletableFuture<CallResult> call(
+            CoordinationCall call, Duration limit, @Nullable Runnable lost) {
         CompletableFuture<CallResult> result = new CompletableFuture<>();
         driver.post(coordinator -> {
             results.put(++lastId, result);
+            if (lost != null) {
+                losses.put(lastId, lost);
+            }
             coordinator.start(lastId, call, limit);
         });
         return result;

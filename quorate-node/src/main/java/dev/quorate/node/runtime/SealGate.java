@@ -1,0 +1,102 @@
+package dev.quorate.node.runtime;
+
+import dev.quorate.api.Outcome;
+import dev.quorate.core.NodeInput;
+import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.HandOverState;
+import dev.quorate.metadata.MetadataCodec;
+import dev.quorate.metadata.MetadataFormatException;
+import dev.quorate.metadata.RegistryChange;
+import dev.quorate.node.identity.GroupZero;
+import dev.quorate.read.GroupQuery;
+import dev.quorate.read.RecordedQuery;
+import dev.quorate.session.GroupEntry;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.GroupId;
+import org.jspecify.annotations.Nullable;
+
+/// Refuses a node's requests while a standby may have taken over, and the vShards are still open
+/// (rule S14): from a restart until the [dev.quorate.node.SealCheck] ends, and from a seal until
+/// the vShards are closed. Thread-safe.
+public final class SealGate {
+    private static final Outcome.Rejected WAITING =
+            new Outcome.Rejected(
+                    Outcome.Code.CHANGE_UNDER_WAY,
+                    Outcome.Retry.LATER,
+                    /* leader= */ null,
+                    "this node has started, and reads the archive to see whether a standby has"
+                            + " taken over: try again soon");
+
+    private final GroupZero zero;
+    private volatile boolean isChecking;
+
+    SealGate(GroupZero zero) {
+        this.zero = zero;
+    }
+
+    /// The check begins. It affects only an open cluster with an archive.
+    public void beginCheck() {
+        isChecking = true;
+    }
+
+    /// The check has ended.
+    public void endCheck() {
+        isChecking = false;
+    }
+
+    private boolean isWaiting() {
+        return isChecking
+                && zero.closed() == null
+                && ClusterFeature.STANDBYS.isIn(zero.view().version())
+                && ArchiveSettings.isOn(zero.view());
+    }
+
+    /// Why the node waits for the check; empty if it does not.
+    String whyWaiting() {
+        return isWaiting() ? WAITING.sentence() : "";
+    }
+
+    /// The refusal of all requests for data; null if there is none.
+    Outcome.@Nullable Rejected refusal() {
+        // in this order, since the seal ends the wait
+        if (isWaiting()) {
+            return WAITING;
+        }
+        return zero.closed() instanceof HandOverState state
+                        && state.stage() == HandOverState.Stage.FENCING
+                ? state.rejection()
+                : null;
+    }
+
+    /// The refusal of one request; null if it is admitted.
+    Outcome.@Nullable Rejected refusal(NodeInput input, Bytes payload) {
+        Outcome.Rejected refusal = refusal();
+        return refusal == null || isOfClosing(input, payload) ? null : refusal;
+    }
+
+    /// Whether the check or the closing needs a request. Group 0 has its own rules once it has the
+    /// seal.
+    private boolean isOfClosing(NodeInput input, Bytes payload) {
+        return switch (input) {
+            case NodeInput.Read read ->
+                    read.group().equals(GroupId.METADATA)
+                            || GroupQuery.decode(payload) instanceof RecordedQuery;
+            case NodeInput.Write write ->
+                    write.group().equals(GroupId.METADATA)
+                            && (zero.closed() != null || storesState(payload));
+            case NodeInput.SessionWrite _ -> GroupEntry.decode(payload) instanceof GroupEntry.Move;
+            default -> true;
+        };
+    }
+
+    private static boolean storesState(Bytes entry) {
+        try {
+            return MetadataCodec.decode(entry) instanceof RegistryChange.Put put
+                    && put.key().equals(ClosedState.KEY);
+        } catch (MetadataFormatException _) {
+            return false;
+        }
+    }
+}

@@ -76,7 +76,7 @@ class LedgerDisasterIT {
                 .contains("settings: 1; sequences: 1");
         assertHasBooksAndDefinitions(restored, token);
         assertThat(restored.execute("show later")).isEqualTo("{}");
-        assertThat(restored.execute("invoice")).isEqualTo("2");
+        assertThat(Long.parseLong(restored.execute("invoice"))).isGreaterThan(2);
         stop();
 
         String plan =

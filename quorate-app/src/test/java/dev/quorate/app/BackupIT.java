@@ -233,7 +233,9 @@ class BackupIT {
                     .hasLineCount(3)
                     .contains(backup + " is complete")
                     .contains("With --at: any moment from ");
-            assertThat(run(0, "restore", backup.toString(), "--dir", home))
+            assertThat(run(Main.FAILED, "restore", backup.toString(), "--dir", home))
+                    .contains("`--at backup` for only the backup");
+            assertThat(run(0, "restore", backup.toString(), "--at", "backup", "--dir", home))
                     .contains("that you have revoked since");
             try (RedisClusterClient jedis = fleet.jedis()) {
                 assertThat(jedis.get("old")).isEqualTo("value");
@@ -243,7 +245,7 @@ class BackupIT {
                 jedis.set("old", "changed");
                 assertThat(jedis.get("old")).isEqualTo("changed");
             }
-            assertThat(run(Main.FAILED, "restore", backup.toString(), "--dir", home))
+            assertThat(run(Main.FAILED, "restore", backup.getParent().toString(), "--dir", home))
                     .contains("only be restored into a cluster without data");
         }
     }

@@ -150,7 +150,7 @@ final class SoakOperator {
         }
         startAll();
         SoakRun.print(
-                anyNode().run("restore", BUCKET, "--at", "latest", "--key-file", key).expect(0));
+                anyNode().run("restore", BUCKET, "--key-file", key).expect(0));
     }
 
     void startAll() throws IOException {

@@ -9,6 +9,7 @@ import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RegistryValue;
+import dev.quorate.metadata.TaskPause;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
 ///
 /// @param catalog its checkpoint, if there is one, and the changes after it: encoded entries
 ///   without indexes and conditions
-/// @param settings without Quorate's own, and without users
+/// @param settings without users; of those of the cluster, only the paused classes of tasks
 /// @param sequences the last number of each
 public record SavedMetadata(
         List<Bytes> catalog,
@@ -47,10 +48,7 @@ public record SavedMetadata(
     /// The application's part of a view.
     public static SavedMetadata of(MetadataView view) {
         SortedMap<String, String> settings = new TreeMap<>(view.settings());
-        settings.entrySet()
-                .removeIf(one ->
-                        one.getValue().isEmpty()
-                                || LEFT_OUT.stream().anyMatch(one.getKey()::startsWith));
+        settings.entrySet().removeIf(one -> one.getValue().isEmpty() || !isSaved(one.getKey()));
         SortedMap<String, Long> sequences = new TreeMap<>();
         for (RegistryValue value : view.registry().values()) {
             if (value.key().kind().equals(IssuedNumbers.SEQUENCE)) {
@@ -65,6 +63,10 @@ public record SavedMetadata(
                         IssuedNumbers.floor(view.settings()),
                         view.surrogateHighWater(),
                         IssuedNumbers.lastToken(view)));
+    }
+
+    private static boolean isSaved(String setting) {
+        return TaskPause.isOfClass(setting) || LEFT_OUT.stream().noneMatch(setting::startsWith);
     }
 
     static List<Bytes> catalogOf(MetadataView view) {
@@ -91,18 +93,32 @@ public record SavedMetadata(
         };
     }
 
-    /// This metadata for data of a later moment: skips the numbers that may have been issued until
-    /// then.
+    /// This metadata, and the classes of tasks that are paused in another one.
+    public SavedMetadata withPausesOf(SavedMetadata other) {
+        SortedMap<String, String> all = new TreeMap<>(other.settings);
+        all.keySet().removeIf(name -> !TaskPause.isOfClass(name));
+        all.putAll(settings);
+        return new SavedMetadata(catalog, all, sequences, floors);
+    }
+
+    /// This metadata without the numbers that its cluster may have issued since.
     public SavedMetadata skippingNumbers() {
+        return skippingNumbers(0);
+    }
+
+    /// Also skips the numbers that earlier copies of that cluster may have issued: see
+    /// [IssuedNumbers#gapAt].
+    public SavedMetadata skippingNumbers(long nowMicros) {
+        long gap = IssuedNumbers.gapAt(nowMicros);
         long highest = sequences.values().stream().reduce(floors.allSequences(), Math::max);
         return new SavedMetadata(
                 catalog,
                 settings,
                 sequences,
                 new Floors(
-                        Math.addExact(highest, IssuedNumbers.GAP),
-                        Math.addExact(floors.surrogates(), IssuedNumbers.GAP),
-                        Math.addExact(floors.fencingTokens(), IssuedNumbers.GAP)));
+                        Math.addExact(highest, gap),
+                        Math.addExact(floors.surrogates(), gap),
+                        Math.addExact(floors.fencingTokens(), gap)));
     }
 
     /// Whether there is a catalog, a setting or a sequence.

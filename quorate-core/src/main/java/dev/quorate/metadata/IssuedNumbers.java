@@ -23,7 +23,20 @@ public final class IssuedNumbers {
     /// Like [#FLOOR], only for fencing tokens: restored data may contain those of another cluster.
     private static final String TOKEN_FLOOR = "cluster.token-floor";
 
+    /// The most that fencing tokens add of [#FLOOR].
+    private static final long FLOOR_MAX = Long.MAX_VALUE / 2;
+
+    /// The start of 2026, in microseconds since the epoch.
+    private static final long ORIGIN_MICROS = 1_767_225_600_000_000L;
+
     private IssuedNumbers() {}
+
+    /// How many numbers a copy of a cluster skips when it opens at a time. One backup may be
+    /// restored repeatedly, so the gap grows by one each microsecond: a later copy begins above an
+    /// earlier one that has issued less than a million numbers a second.
+    public static long gapAt(long nowMicros) {
+        return GAP + Math.max(0, nowMicros - ORIGIN_MICROS);
+    }
 
     /// The last number of a sequence that may have been issued.
     public static long last(MetadataView view, String sequence) {
@@ -41,7 +54,7 @@ public final class IssuedNumbers {
     }
 
     private static long tokenFloor(Map<String, String> settings) {
-        return Math.min(floor(settings), Long.MAX_VALUE / 2)
+        return Math.min(floor(settings), FLOOR_MAX)
                 + Math.min(number(settings.getOrDefault(TOKEN_FLOOR, "0")), Long.MAX_VALUE / 4);
     }
 
@@ -57,7 +70,12 @@ public final class IssuedNumbers {
             entries.add(new MetadataEntry.SetClusterSetting(FLOOR, Long.toString(sequences)));
         }
         if (token > lastToken(view)) {
-            entries.add(new MetadataEntry.SetClusterSetting(TOKEN_FLOOR, Long.toString(token)));
+            // tokens add both floors, which would otherwise double them with each restore
+            long rest = token - Math.min(Math.max(sequences, floor(view.settings())), FLOOR_MAX);
+            long present = number(view.settings().getOrDefault(TOKEN_FLOOR, "0"));
+            entries.add(
+                    new MetadataEntry.SetClusterSetting(
+                            TOKEN_FLOOR, Long.toString(Math.max(rest, present))));
         }
         return entries;
     }

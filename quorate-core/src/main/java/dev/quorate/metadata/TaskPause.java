@@ -27,6 +27,11 @@ public final class TaskPause {
         return after("");
     }
 
+    /// Whether a setting is the pause of a class.
+    public static boolean isOfClass(String setting) {
+        return setting.startsWith(OF_CLASS);
+    }
+
     /// Whether an operator has paused a class of tasks.
     public static boolean hasClass(MetadataView view, String name) {
         return !view.settings().getOrDefault(OF_CLASS + name, "").isEmpty();
@@ -35,7 +40,7 @@ public final class TaskPause {
     /// The classes that an operator has paused.
     public static List<String> classesIn(MetadataView view) {
         return view.settings().keySet().stream()
-                .filter(key -> key.startsWith(OF_CLASS))
+                .filter(TaskPause::isOfClass)
                 .map(key -> key.substring(OF_CLASS.length()))
                 .filter(name -> hasClass(view, name))
                 .toList();

@@ -17,8 +17,11 @@ import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RestoreStep;
 import dev.quorate.metadata.ServiceVersions;
+import dev.quorate.metadata.TaskPause;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -183,6 +186,46 @@ class MetadataRestoreTest {
         fresh.restore(saved().skippingNumbers());
 
         assertThat(IssuedNumbers.last(fresh.view(), "begun later")).isEqualTo(IssuedNumbers.GAP);
+    }
+
+    @Test
+    void pausedClassesOfTasksStayPaused() {
+        List.of(TaskPause.ofClass("Charge"), TaskPause.ofClass("Mail"), TaskPause.endOfClass("Mail"))
+                .forEach(old::apply);
+
+        fresh.restore(saved());
+
+        assertThat(TaskPause.classesIn(fresh.view())).containsExactly("Charge");
+    }
+
+    @Test
+    void aBackupThatIsRestoredAgainContinuesAboveItsFirstCopy() {
+        long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.parse("2030-01-01T00:00:00Z"));
+        fresh.restore(saved().skippingNumbers(micros));
+        fresh.issue("s", IssuedNumbers.last(fresh.view(), "s") + 1_000);
+        Zero again = new Zero();
+
+        again.restore(saved().skippingNumbers(micros + 1_000_000));
+
+        assertThat(IssuedNumbers.last(again.view(), "s"))
+                .isGreaterThan(IssuedNumbers.last(fresh.view(), "s"));
+        assertThat(IssuedNumbers.lastToken(again.view()))
+                .isGreaterThan(IssuedNumbers.lastToken(fresh.view()));
+        assertThat(again.view().surrogateHighWater())
+                .isGreaterThan(fresh.view().surrogateHighWater());
+    }
+
+    @Test
+    void eachRestoreOfARestoredClusterAddsOneGapToItsTokens() {
+        Zero last = old;
+        for (int restores = 1; restores <= 5; restores++) {
+            Zero next = new Zero();
+            next.restore(SavedMetadata.of(last.view()).skippingNumbers(0));
+
+            assertThat(IssuedNumbers.lastToken(next.view()) - IssuedNumbers.lastToken(last.view()))
+                    .isBetween(IssuedNumbers.GAP, IssuedNumbers.GAP + 100);
+            last = next;
+        }
     }
 
     @Test

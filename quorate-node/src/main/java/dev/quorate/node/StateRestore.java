@@ -180,15 +180,14 @@ public final class StateRestore {
             check.accept(WholeState.owners(zero.view()));
             restore = enter(new RestoreState(word, 0, Stage.CLOSING));
         } else if (!restore.name().equals(word)) {
-            // `--at latest` means another moment once the archive has grown
+            // the end of the archive is another moment once the archive has grown
             int at = restore.name().indexOf('@');
+            String point = at < 0 ? "backup" : restore.name().substring(at + 1);
             throw new Failed(
                     restore.refusal()
-                            + (at < 0
+                            + (at < 0 && !word.contains("@")
                                     ? ""
-                                    : ". Repeat it with `--at "
-                                            + restore.name().substring(at + 1)
-                                            + "`"));
+                                    : ". Repeat it with `--at " + point + "`"));
         }
         if (restore.stage() == Stage.CLOSING) {
             close(restore, check);

@@ -181,7 +181,7 @@ public final class ArchivedMoments {
                 spans.isEmpty()
                         ? directory
                                 + " has no archived changes that can be read: restore the latest"
-                                + " backup, without --at"
+                                + " backup, with `--at backup`"
                         : "%s cannot be restored: choose a moment from %s"
                                 .formatted(
                                         moment,
@@ -196,22 +196,36 @@ public final class ArchivedMoments {
         return start == null ? "" : start.sequence();
     }
 
-    /// The last moment that was archived after a backup; null if there is none.
+    /// Where the changes after a backup end.
+    ///
+    /// @param moment the last one that can be restored; null if none follows the backup
+    /// @param gap why the rest of the archive does not continue them; empty if there is no rest
+    record End(@Nullable Instant moment, String gap) {}
+
+    /// Reads the changes after a backup to their end.
     ///
     /// @throws BackupFailed if damage hides it
-    static @Nullable Instant latestAfter(StoredBackup backup) throws IOException {
+    static End endAfter(StoredBackup backup) throws IOException {
         BackupDescription description = backup.described();
         try (LaterChanges in = LaterChanges.after(backup, description)) {
-            long untilMicros = in == null ? 0 : in.skipTo(Long.MAX_VALUE);
-            String damage = in == null ? null : in.damage();
+            if (in == null) {
+                return new End(null, "");
+            }
+            long untilMicros = in.skipTo(Long.MAX_VALUE);
+            Instant moment =
+                    untilMicros < description.stampMicros() || untilMicros == 0
+                            ? null
+                            : instant(untilMicros);
+            String damage = in.damage();
             if (damage != null) {
                 throw new BackupFailed(
                         lossAfter(Math.max(description.stampMicros(), untilMicros), damage)
-                                + "; name an earlier one with --at");
+                                + "; repair the archive, or restore what precedes the damage with"
+                                + " `--at "
+                                + (moment == null ? RestorePoint.BACKUP : moment)
+                                + "`");
             }
-            return untilMicros < description.stampMicros() || untilMicros == 0
-                    ? null
-                    : instant(untilMicros);
+            return new End(moment, in.gap());
         }
     }
 
@@ -226,22 +240,5 @@ public final class ArchivedMoments {
             }
         }
         return all.getLast().backup();
-    }
-
-    /// The users at a moment after a verified backup; null if they were not saved.
-    static @Nullable SavedUsers usersAt(
-            StoredBackup backup, StoredBackup.Content content, long micros) throws IOException {
-        SavedUsers users = backup.users(content);
-        try (LaterChanges in = LaterChanges.required(backup)) {
-            for (var frame = in.next();
-                    frame != null && frame.untilMicros() < micros;
-                    frame = in.next()) {
-                SavedUsers.Since change = frame.users();
-                if (change != null && change.micros() <= micros) {
-                    users = change.users();
-                }
-            }
-        }
-        return users;
     }
 }

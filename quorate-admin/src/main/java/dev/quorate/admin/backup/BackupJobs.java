@@ -467,12 +467,13 @@ public final class BackupJobs implements AutoCloseable {
         }
     }
 
-    /// Starts to load a backup into this cluster, which must have no keys.
+    /// Starts to load all that a directory has into this cluster, which must have no keys: the
+    /// latest backup, and the archived changes after it.
     ///
-    /// @param source the backup, or a directory of which the latest one is loaded
+    /// @param source a directory with backups, or a backup after which no changes are archived
     /// @throws IllegalArgumentException if another job runs
     public void restore(Path source) {
-        restore(source, new RestorePoint.LastBackup());
+        restore(TargetAddress.of(source), null);
     }
 
     /// Starts to load the state of a moment between backups, or after the latest one; otherwise
@@ -489,7 +490,9 @@ public final class BackupJobs implements AutoCloseable {
     }
 
     /// Like [#restore(Path, RestorePoint)] for any location.
-    public void restore(TargetAddress source, RestorePoint point) {
+    ///
+    /// @param point null for that of [#restore(Path)]
+    public void restore(TargetAddress source, @Nullable RestorePoint point) {
         requireOpen();
         start(
                 "restore",

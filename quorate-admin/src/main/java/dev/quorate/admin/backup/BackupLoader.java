@@ -41,8 +41,9 @@ final class BackupLoader {
 
     /// Loads a state of a location. Verifies all checksums first.
     ///
+    /// @param point null for all that the location has
     /// @return a sentence with the result
-    String load(BackupCatalog source, RestorePoint point) throws IOException {
+    String load(BackupCatalog source, @Nullable RestorePoint point) throws IOException {
         source.requireOneCluster();
         if (point instanceof RestorePoint.At(Instant moment)) {
             return load(source, ArchivedMoments.meantBy(source, moment));
@@ -60,16 +61,26 @@ final class BackupLoader {
             return load(backup) + laterChanges(backup) + skipped;
         }
         backup.keys().require(backup.described().keyId(), backup.toString());
-        Instant moment = ArchivedMoments.latestAfter(backup);
+        ArchivedMoments.End end = ArchivedMoments.endAfter(backup);
+        Instant moment = end.moment();
+        // either may be meant, and the wrong one loses writes or repeats a mistake
+        if (point == null && moment != null && source.isBackup()) {
+            throw new BackupFailed(
+                    "the changes after %s are archived, up to %s: add `--at latest` to restore them too, or `--at backup` for only the backup"
+                            .formatted(backup, moment));
+        }
         return (moment == null
                         ? load(backup) + " No later changes are archived."
                         : load(source, moment))
+                + (end.gap().isEmpty()
+                        ? ""
+                        : " Warning: later writes are lost, because " + end.gap() + ".")
                 + skipped;
     }
 
     private static String laterChanges(StoredBackup backup) {
         try {
-            Instant moment = ArchivedMoments.latestAfter(backup);
+            Instant moment = ArchivedMoments.endAfter(backup).moment();
             return moment == null
                     ? ""
                     : " Later changes, up to "
@@ -155,14 +166,15 @@ final class BackupLoader {
         counters.requireWanted();
         counters.keys(content.keys());
         StateRestore restore = StateRestore.of(node);
-        SavedUsers saved = ArchivedMoments.usersAt(source, content, untilMicros);
+        ArchivedMetadata metadata = ArchivedMetadata.at(source, content, untilMicros);
+        SavedUsers saved = metadata.users();
         requireRightTo(saved);
         makeRoomFor(base);
         // names the moment, so that an interrupted restore can be repeated
         String name = content.id() + "@" + moment.truncatedTo(ChronoUnit.MICROS);
         ClusterImport target =
                 ClusterImport.begin(
-                        restore, groups, name, source.manifest(content).skippingNumbers());
+                        restore, groups, name, metadata.manifest(), metadata.saved());
         long number = target.number();
         String users = restoreUsers(saved, number);
         ClosedShards shards = restore.shards(number);

@@ -1,5 +1,6 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.backup.BackupManifest;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.BackupDescription;
 import dev.quorate.node.archive.SegmentFolder;
@@ -26,6 +27,8 @@ final class LaterChanges implements AutoCloseable {
     private @Nullable ChangePosition filesEnd;
     private @Nullable String damage;
     private boolean isUnrelated;
+    private String gap = "";
+    private @Nullable BackupManifest manifest;
 
     /// The segment whose parts follow, and the next of them.
     private @Nullable ArchiveSegment overflowing;
@@ -108,6 +111,7 @@ final class LaterChanges implements AutoCloseable {
                         .forEach(users -> frames.add(new ChangeReader.Frame(List.of(), 0, users)));
                 frames.add(new ChangeReader.Frame(segment.changes(), 0, null));
                 part = 0;
+                manifest = segment.manifest() == null ? manifest : segment.manifest();
             }
             overflowing = part < segment.overflow().parts() ? segment.outline() : null;
             if (overflowing == null) {
@@ -118,9 +122,11 @@ final class LaterChanges implements AutoCloseable {
         } catch (SegmentReader.Missing missing) {
             damage = missing.isDamage() ? missing.getMessage() : null;
             isUnrelated = missing.kind() == SegmentReader.Missing.Kind.UNRELATED;
+            gap = missing.isDamage() ? "" : String.valueOf(missing.getMessage());
         } catch (Keyring.WrongKey missing) {
             // after a backup without encryption, only the gap before another archive is encrypted
             damage = isPlain ? null : missing.getMessage();
+            gap = isPlain ? "a later archive is encrypted, and has no backup" : "";
         } catch (BackupFailed damaged) {
             damage = damaged.getMessage();
         }
@@ -138,6 +144,17 @@ final class LaterChanges implements AutoCloseable {
 
     private boolean isConfirmed() {
         return segments == null || segments.isConfirmed();
+    }
+
+    /// The last manifest of the segments that were read; null if there is none, or it may be older
+    /// than that of the backup.
+    @Nullable BackupManifest manifest() {
+        return isConfirmed() ? manifest : null;
+    }
+
+    /// Why [#next] has returned null although intact segments follow; empty if it has not.
+    String gap() {
+        return gap;
     }
 
     /// Whether the changes have shown that the backup is of another history.

@@ -7,6 +7,9 @@ public sealed interface RestorePoint {
     /// The text for [Latest] in commands and requests.
     String LATEST = "latest";
 
+    /// The text for [LastBackup] in commands and requests.
+    String BACKUP = "backup";
+
     /// The latest backup, without the changes after it.
     record LastBackup() implements RestorePoint {}
 

@@ -244,7 +244,7 @@ public final class AdminRequests {
     public record RestoreSource(
             @Doc(value = "absolute path of the backup, or `s3://bucket/prefix`", required = true)
                     @Nullable String directory,
-            @Doc("A time as `quorate restore --at` takes it, or `latest`.") @Nullable String at,
+            @Doc("A time as `quorate restore --at` takes it, `backup` for only the backup, or `latest` for all archived changes. A directory of backups has the default `latest`.") @Nullable String at,
             @Doc(
                             "Absolute path of the file with the keys of an encrypted backup, on the"
                                     + " node's machine.")
@@ -253,10 +253,11 @@ public final class AdminRequests {
             return new BackupTarget(directory, null, null, keyFile).address();
         }
 
-        RestorePoint point() throws IOException {
+        @Nullable RestorePoint point() throws IOException {
             try {
                 return switch (at) {
-                    case null -> new RestorePoint.LastBackup();
+                    case null -> null;
+                    case RestorePoint.BACKUP -> new RestorePoint.LastBackup();
                     case RestorePoint.LATEST -> new RestorePoint.Latest();
                     default -> new RestorePoint.At(new TimeText().parse(at));
                 };

@@ -76,8 +76,9 @@ class ApplicationBackupTest {
                 node.service(TEXTS).write("k" + i, "abc");
             }
             node.catalog().propose(new byte[] {1});
-            var _ = node.sequences().take("ids", 5_000);
+            var _ = node.sequences().take("ids", 100);
             assertThat(run(node, BackupJobs::backup)).startsWith("done");
+            var _ = node.sequences().take("ids", 5_000);
             assertThat(run(node, BackupJobs::restore))
                     .contains("this cluster has data", "or empty this one");
             assertThatThrownBy(() ->

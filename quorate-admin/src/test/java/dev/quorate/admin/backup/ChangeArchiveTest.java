@@ -25,6 +25,7 @@ import dev.quorate.listener.resp.Reply;
 import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.BackupVerification;
+import dev.quorate.metadata.TaskPause;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.ArchiveClient;
@@ -356,6 +357,56 @@ class ChangeArchiveTest {
 
             assertThat(BackupTargets.list(ChangePosition.directory(backups)))
                     .allMatch(file -> ChangePosition.ofFile(file) == null);
+        }
+    }
+
+    @Test
+    void aRestoreHasAllThatWasArchivedUnlessItNamesAnotherPoint() throws Exception {
+        Path backups = directory.resolve("backups");
+        long number;
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
+                Quorate node = Quorate.startSingle(directory.resolve("node"), machines);
+                BackupJobs jobs = new BackupJobs(node, _ -> null, directory)) {
+            set(node, KEY, "in the backup");
+            jobs.archive(backups);
+            assertThat(ended(jobs).state()).isEqualTo("done");
+            node.settings().set("colour", "red");
+            node.settings().set(TaskPause.SETTING + ".Charge", "an operator");
+            awaitRestorable(jobs, Instant.now());
+            set(node, KEY, "archived");
+            jobs.stopArchive(backups);
+            number = node.sequences().next("invoice");
+        }
+        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data2"));
+                Quorate node = Quorate.startSingle(directory.resolve("node2"), machines);
+                BackupJobs jobs = new BackupJobs(node, _ -> null, directory.resolve("node2"))) {
+            Path single = backupsIn(backups).getFirst();
+            jobs.restore(single);
+            assertThat(ended(jobs).sentence()).contains("`--at latest`", "`--at backup`");
+
+            jobs.restore(single, new RestorePoint.LastBackup());
+            assertThat(ended(jobs).state()).isEqualTo("done");
+            assertThat(get(node, KEY)).isEqualTo("in the backup");
+            assertThat(node.sequences().next("invoice")).isGreaterThan(number);
+            delete(node, KEY);
+
+            jobs.restore(backups);
+            assertThat(ended(jobs).state()).isEqualTo("done");
+            assertThat(get(node, KEY)).isEqualTo("archived");
+            assertThat(node.settings().get("colour")).isEqualTo("red");
+            assertThat(TaskPause.classesIn(node.metadata().view())).containsExactly("Charge");
+            delete(node, KEY);
+
+            List<Path> segments =
+                    BackupTargets.list(backups.resolve("changes")).stream()
+                            .filter(file -> file.getFileName().toString().startsWith("0"))
+                            .toList();
+            Files.writeString(segments.getLast(), "damaged");
+            jobs.restore(backups);
+            assertThat(ended(jobs).state()).isEqualTo("failed");
+            String remedy = jobs.progress().sentence().replaceAll(".*`--at (.*)`", "$1");
+            jobs.restore(backups, Instant.parse(remedy));
+            assertThat(ended(jobs).state()).isEqualTo("done");
         }
     }
 

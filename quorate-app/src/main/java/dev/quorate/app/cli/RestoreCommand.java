@@ -9,6 +9,7 @@ import dev.quorate.node.config.TimeText;
 import dev.quorate.node.objects.TargetAddress;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "restore",
         description = {
-            "Loads a backup into a cluster without data, which may have another number of nodes and"
-                    + " groups.",
+            "Loads a backup and the archived changes after it into a cluster without data, which may have another number of nodes and groups.",
             "All checksums are verified first. The cluster must be new, or emptied.",
         })
 public final class RestoreCommand implements Callable<Integer> {
@@ -74,17 +74,22 @@ public final class RestoreCommand implements Callable<Integer> {
             converter = PointConverter.class,
             description =
                     "Restores this moment from the archived changes, such as 2026-01-05T14:02:59Z"
-                        + " or -10m. Without a zone: in that of this machine. `latest` takes all"
-                        + " archived changes.")
-    private RestorePoint point = new RestorePoint.LastBackup();
+                        + " or -10m. Without a zone: in that of this machine. `backup` takes only"
+                        + " the backup, and `latest` all archived changes. Default: `latest`; a"
+                        + " single backup beside an archive needs this option.")
+    private @Nullable RestorePoint point;
 
-    /// Reads a time, or `latest`.
+    /// Reads a time, `backup` or `latest`.
     static final class PointConverter implements ITypeConverter<RestorePoint> {
         @Override
         public RestorePoint convert(String text) {
-            return text.strip().equalsIgnoreCase(RestorePoint.LATEST)
-                    ? new RestorePoint.Latest()
-                    : new RestorePoint.At(IdConverters.converted(() -> new TimeText().parse(text)));
+            return switch (text.strip().toLowerCase(Locale.ROOT)) {
+                case RestorePoint.BACKUP -> new RestorePoint.LastBackup();
+                case RestorePoint.LATEST -> new RestorePoint.Latest();
+                default ->
+                        new RestorePoint.At(
+                                IdConverters.converted(() -> new TimeText().parse(text)));
+            };
         }
     }
 
@@ -102,7 +107,8 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         String time =
                 switch (point) {
-                    case RestorePoint.LastBackup _ -> null;
+                    case null -> null;
+                    case RestorePoint.LastBackup _ -> RestorePoint.BACKUP;
                     case RestorePoint.Latest _ -> RestorePoint.LATEST;
                     case RestorePoint.At(Instant moment) -> moment.toString();
                 };
@@ -143,7 +149,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private void verify(TargetAddress address) throws IOException {
-        BackupReport report = BackupReport.of(address, point);
+        BackupReport report = BackupReport.of(address, point == null ? new RestorePoint.Latest() : point);
         options.print(
                 report.intact(),
                 report.lines().stream().map(line -> line + "\n").collect(Collectors.joining()));

@@ -9,6 +9,7 @@ import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.SimArchive;
 import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
@@ -238,9 +239,11 @@ public final class ServiceBackups {
             }
         }
         SavedMetadata found = SavedMetadata.of(rest.view());
-        if (!saved.equals(
-                new SavedMetadata(
-                        found.catalog(), found.settings(), found.sequences(), saved.floors()))) {
+        long highest = Collections.max(saved.sequences().values());
+        if (!saved.catalog().equals(found.catalog())
+                || !saved.settings().equals(found.settings())
+                || !saved.sequences().keySet().equals(found.sequences().keySet())
+                || Collections.min(found.sequences().values()) < highest + IssuedNumbers.GAP) {
             throw cluster.unsafe(
                     "group 0 was restored from %s, and holds %s".formatted(saved, found));
         }

@@ -41,13 +41,24 @@ public final class ClusterImport {
     }
 
     /// Checks that the backup fits the cluster, closes all vShards, and loads catalog, settings and
-    /// sequences.
+    /// sequences. Sequences, surrogate keys and fencing tokens skip the numbers that may have been
+    /// issued since the backup.
     ///
     /// @param target the same cluster
     public static ClusterImport begin(
             StateRestore restore, ClusterExport target, String name, BackupManifest manifest) {
-        SavedMetadata saved = manifest.metadata();
-        MetadataRestore metadata = new MetadataRestore(saved);
+        return begin(restore, target, name, manifest, manifest.metadata());
+    }
+
+    /// Begins a restore with other metadata than that of the manifest.
+    public static ClusterImport begin(
+            StateRestore restore,
+            ClusterExport target,
+            String name,
+            BackupManifest manifest,
+            SavedMetadata saved) {
+        MetadataRestore metadata =
+                new MetadataRestore(saved.skippingNumbers(target.state().nowMicros()));
         boolean isUpgraded =
                 ClusterFeature.APPLICATION_BACKUPS.isIn(target.state().confirmed().version());
         if (!isUpgraded && !manifest.isOfStore()) {

@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 /// @hidden
 public final class ClosedShards {
     private static final Duration STEP = Duration.ofSeconds(60);
+    private static final String REMEDY = ", so the restore is incomplete: repeat the command";
 
     /// The pieces that are in flight at a time.
     private static final int WINDOW_BYTES = 4 << 20;
@@ -106,13 +107,9 @@ public final class ClosedShards {
         List<ShardChange> loads = List.copyOf(waiting);
         waiting.clear();
         waitingBytes = 0;
-        List<ShardAnswer> answers = send(loads);
-        for (int i = 0; i < loads.size(); i++) {
-            // a piece that has overtaken an earlier one is refused too
-            if (answers.get(i) != ShardAnswer.DONE
-                    && send(List.of(loads.get(i))).getFirst() != ShardAnswer.DONE) {
-                throw takenOver(loads.get(i).vshard());
-            }
+        ForGroup refused = changes.inOrder(routed(loads), STEP, REMEDY);
+        if (refused != null) {
+            throw takenOver(refused.change().vshard());
         }
     }
 
@@ -144,20 +141,15 @@ public final class ClosedShards {
     }
 
     private List<ShardAnswer> send(List<VShardId> vshards, Function<VShardId, ShardChange> step) {
-        return send(vshards.stream().map(step).toList());
+        return changes.decided(routed(vshards.stream().map(step).toList()), STEP, REMEDY);
     }
 
     /// After a move the owners refuse the steps, since their epoch is higher.
-    private List<ShardAnswer> send(List<ShardChange> steps) {
+    private List<ForGroup> routed(List<ShardChange> steps) {
         RoutingTable routing = zero.view().routing();
-        return changes.decided(
-                steps.stream()
-                        .map(step ->
-                                new ForGroup(
-                                        Objects.requireNonNull(routing.groupOf(step.vshard())),
-                                        step))
-                        .toList(),
-                STEP,
-                ", so the restore is incomplete: repeat the command");
+        return steps.stream()
+                .map(step ->
+                        new ForGroup(Objects.requireNonNull(routing.groupOf(step.vshard())), step))
+                .toList();
     }
 }

@@ -354,8 +354,8 @@ public final class StateRestore {
         shards.skip(vshard, before);
         for (Bytes piece : pieces) {
             shards.load(vshard, piece);
-            shards.flush();
         }
+        shards.flush();
         return shards.pieces(vshard);
     }
 

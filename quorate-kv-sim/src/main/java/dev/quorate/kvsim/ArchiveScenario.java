@@ -1,6 +1,7 @@
 package dev.quorate.kvsim;
 
 import dev.quorate.kvsim.archive.ArchiveRun;
+import dev.quorate.kvsim.archive.ExpiryRun;
 import dev.quorate.kvsim.archive.SimBank;
 import dev.quorate.raft.RaftConfig;
 import dev.quorate.sim.Faults;
@@ -34,7 +35,13 @@ public enum ArchiveScenario implements CountingScenario {
     /// a snapshot. Exactly the moments that the cluster reports must be restorable.
     ///
     /// Checks rules A7, A9, A10, B3 and B5.
-    ARCHIVE_HISTORIES;
+    ARCHIVE_HISTORIES,
+
+    /// The credentials cannot delete, and a lifecycle rule expires every object. The schedule and
+    /// the archive must go on, also after an outage that has emptied the bucket.
+    ///
+    /// Checks rule B6.
+    ARCHIVE_EXPIRY;
 
     @Override
     public String label() {
@@ -68,6 +75,7 @@ public enum ArchiveScenario implements CountingScenario {
                 this == ARCHIVE_HISTORIES
                         ? ClusterVersion.LATEST
                         : cluster.drawBuild(ClusterVersion.V5));
-        return bank.play("the archive", run::play);
+        return bank.play(
+                "the archive", this == ARCHIVE_EXPIRY ? new ExpiryRun(run)::play : run::play);
     }
 }

@@ -71,16 +71,19 @@ public final class ArchiveRun {
     private final boolean hasLocationFaults;
     private final LocationFaults faults;
     private final Map<NodeId, SimArchiveHost> hosts = new TreeMap<>();
-    private final RestorableMoments moments;
+    final RestorableMoments moments;
     private final SimFeedReader reader;
     private final Set<String> damaged = new TreeSet<>();
     private int backups;
-    private int scheduledBackups;
-    private boolean isEnding;
+    int scheduledBackups;
+
+    /// Whether no further backup is damaged.
+    boolean isEnding;
 
     public ArchiveRun(SimBank bank, ArchiveScenario scenario) {
         this.bank = bank;
         boolean lacksRoom = scenario == ArchiveScenario.ARCHIVE_GAPS;
+        boolean expires = scenario == ArchiveScenario.ARCHIVE_EXPIRY;
         hasLocationFaults = scenario == ArchiveScenario.ARCHIVE_HISTORIES;
         mayHaveGaps = lacksRoom || hasLocationFaults;
         timing =
@@ -106,9 +109,10 @@ public final class ArchiveRun {
                         1 << 20,
                         mayHaveGaps ? Duration.ofMillis(150) : BOUND,
                         lacksRoom ? random.pick(List.of(1_000L, 2_500L)) : Long.MAX_VALUE,
-                        random.pick(List.of(600L, 1L << 20)));
+                        // with small rounds, the archive may lag by more than the age of expiry
+                        expires ? 1L << 20 : random.pick(List.of(600L, 1L << 20)));
         hasEqualRanks = random.chance(0.3);
-        keep = random.pick(List.of(0, 1, 2));
+        keep = expires ? 0 : random.pick(List.of(0, 1, 2));
         moments = new RestorableMoments(bank, bucket.direct(), keys, damaged);
         reader = new SimFeedReader(bank, node -> Objects.requireNonNull(hosts.get(node)).feed);
         bank.whenStarted =
@@ -195,7 +199,7 @@ public final class ArchiveRun {
         set(ArchiveSettings.ARCHIVE, new ArchivePlan(TARGET, id).setting());
     }
 
-    private void schedule() {
+    void schedule() {
         Instant now = Instant.EPOCH.plus(cluster.simulation().trueTimeMicros(), ChronoUnit.MICROS);
         BackupSchedule schedule = new BackupSchedule(SCHEDULED, Duration.ofMillis(400), now, keep);
         try {
@@ -405,7 +409,7 @@ public final class ArchiveRun {
     }
 
     /// Checks a condition that is too costly for every event.
-    private void await(String what, Supplier<String> missing) {
+    void await(String what, Supplier<String> missing) {
         long[] nextMicros = {0};
         String[] last = {""};
         cluster.await(

@@ -8,6 +8,7 @@ import dev.quorate.sim.SimCluster;
 import dev.quorate.transport.failure.Refused;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -87,6 +89,21 @@ final class SimBucket {
     /// Removes an object behind the back of the cluster, and returns its content.
     Bytes lose(String path) {
         return Objects.requireNonNull(objects.remove(path)).content();
+    }
+
+    /// Removes the objects that are older than some time, as a lifecycle rule does.
+    ///
+    /// @return their paths
+    List<String> expire(Duration age) {
+        long beforeMicros =
+                cluster.simulation().trueTimeMicros() - TimeUnit.MICROSECONDS.convert(age);
+        List<String> expired =
+                objects.entrySet().stream()
+                        .filter(one -> one.getValue().micros() < beforeMicros)
+                        .map(Map.Entry::getKey)
+                        .toList();
+        expired.forEach(objects::remove);
+        return expired;
     }
 
     /// A bucket without faults that has the present objects, except some.

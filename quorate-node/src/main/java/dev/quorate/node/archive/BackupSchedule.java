@@ -53,7 +53,8 @@ public record BackupSchedule(TargetAddress target, Duration interval, Instant si
                 .command();
     }
 
-    /// Marks a location as this schedule's.
+    /// Marks a location as this schedule's. In a bucket, only nodes of cluster version 7 or less
+    /// read the mark.
     public void offer(ObjectStore root) throws IOException {
         String name = MARK;
         try {
@@ -67,8 +68,11 @@ public record BackupSchedule(TargetAddress target, Duration interval, Instant si
         }
     }
 
-    /// Whether a location has the mark of [#offer].
+    /// Whether a location is a bucket, or has the mark of [#offer].
     public boolean isOffered(ObjectStore root) throws IOException {
+        if (root.isBucket()) { // B6
+            return true;
+        }
         Bytes mark = root.read(MARK);
         return (mark != null && mark.toUtf8().startsWith(since + "\n"))
                 || root.read(ownMark()) != null;

@@ -50,10 +50,16 @@ public record LocationClaim(BackupCatalog catalog, ClusterId cluster) {
         }
     }
 
-    /// Whether no other cluster has claimed the location since this one has.
+    /// Whether no other cluster has claimed the location since this one has. A claim may have
+    /// expired, so the latest backup counts as one, too (rule B6).
     boolean isHeld() throws IOException {
         ObjectStore.Listed last = last();
-        return last == null || isOwn(last);
+        if (last != null && !isOwn(last)) {
+            return false;
+        }
+        BackupCatalog.Entry latest = catalog.latest();
+        BackupDescription backup = latest == null ? null : latest.description();
+        return backup == null || backup.cluster().equals(cluster.toString());
     }
 
     private ObjectStore.@Nullable Listed last() throws IOException {

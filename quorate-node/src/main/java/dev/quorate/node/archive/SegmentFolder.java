@@ -61,13 +61,17 @@ public final class SegmentFolder {
         if (creates) {
             objects.createFolder();
         }
-        if (!isOffered(archive)) {
+        if (!hasMark(archive)) {
             var _ = objects.create(MARK + archive, Bytes.EMPTY);
         }
     }
 
     /// Whether this is the folder of an archive, and not another one with the same path.
     public boolean isOffered(String archive) throws IOException {
+        return objects.isBucket() || hasMark(archive); // B6
+    }
+
+    private boolean hasMark(String archive) throws IOException {
         return objects.read(MARK + archive) != null;
     }
 

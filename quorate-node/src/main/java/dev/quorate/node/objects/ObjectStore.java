@@ -69,6 +69,12 @@ public interface ObjectStore {
     ///   too
     void abortWrites(long beforeMicros, Predicate<String> isOwn) throws IOException;
 
+    /// Whether this is in a bucket. Its name means the same on every node, unlike a path, and a
+    /// lifecycle rule may expire any of its objects (rule B6).
+    default boolean isBucket() {
+        return new TargetAddress(toString(), "").isBucket();
+    }
+
     /// The location of an object, for messages.
     default String locate(String name) {
         return this + "/" + name;

@@ -93,4 +93,13 @@ class BackupCatalogTest {
                 .extracting(BackupCatalog.Entry::name)
                 .containsExactly("before-upgrade", "20260106-030000", "20260105-030000");
     }
+
+    /// Rule B6.
+    @Test
+    void aLocationWhoseClaimHasExpiredBelongsToTheClusterOfItsLatestBackup() throws IOException {
+        describe("20260105-030000", CLUSTER, "");
+
+        assertThat(new LocationClaim(catalog(), CLUSTER).isHeld()).isTrue();
+        assertThat(new LocationClaim(catalog(), new ClusterId(3, 4)).isHeld()).isFalse();
+    }
 }

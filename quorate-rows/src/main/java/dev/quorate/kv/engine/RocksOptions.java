@@ -30,6 +30,10 @@ final class RocksOptions implements AutoCloseable {
     /// A value of this size fills a block of a table, so a blob file costs its reader no more.
     private static final int BLOB_BYTES_MIN = 4 << 10;
 
+    /// The format of SST files. A newer RocksDB may have another default, which the build before it
+    /// could not read after a rollback.
+    private static final int FORMAT_VERSION = 7;
+
     private static final int AUTOMATIC_SHARDS = -1;
     private static final int JOBS_MAX = 16;
     private static final long LEVEL_BYTES_MIN = 256L << 20;
@@ -99,6 +103,7 @@ final class RocksOptions implements AutoCloseable {
     /// partitioned, so that a miss reads one small block instead of those of a whole file.
     private BlockBasedTableConfig tables() {
         return new BlockBasedTableConfig()
+                .setFormatVersion(FORMAT_VERSION)
                 .setBlockCache(cache)
                 .setFilterPolicy(bloom)
                 .setIndexType(IndexType.kTwoLevelIndexSearch)

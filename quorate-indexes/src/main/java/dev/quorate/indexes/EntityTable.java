@@ -44,9 +44,15 @@ public final class EntityTable<V> implements DeclaredTable {
     public static final String RECORD = TableDefinition.RECORD;
 
     private final TableDefinition definition;
+    private final boolean countsUnfitAsNull;
 
     private EntityTable(TableDefinition definition) {
+        this(definition, /* countsUnfitAsNull= */ false);
+    }
+
+    private EntityTable(TableDefinition definition, boolean countsUnfitAsNull) {
         this.definition = definition;
+        this.countsUnfitAsNull = countsUnfitAsNull;
     }
 
     /// A row for each stored entity, with its key in `_key`. The table has the name of the type.
@@ -89,7 +95,9 @@ public final class EntityTable<V> implements DeclaredTable {
                         + " index would disagree with it; make the time a column and compare it in"
                         + " the filter, or name the zone");
         }
-        return new EntityTable<>(definition.computed(column, type, (Function<Object, ?>) function));
+        return new EntityTable<>(
+                definition.computed(column, type, (Function<Object, ?>) function),
+                countsUnfitAsNull);
     }
 
     /// The same table with an index on each of these columns. Filters and orders use it, and text,
@@ -99,7 +107,7 @@ public final class EntityTable<V> implements DeclaredTable {
         for (String column : columns) {
             more = more.indexed(List.of(column));
         }
-        return new EntityTable<>(more);
+        return new EntityTable<>(more, countsUnfitAsNull);
     }
 
     /// The same table with one index on several columns. It serves equality on the first ones, with
@@ -107,17 +115,29 @@ public final class EntityTable<V> implements DeclaredTable {
     public EntityTable<V> indexedTogether(String first, String second, String... others) {
         return new EntityTable<>(
                 definition.indexed(
-                        Stream.concat(Stream.of(first, second), Stream.of(others)).toList()));
+                        Stream.concat(Stream.of(first, second), Stream.of(others)).toList()),
+                countsUnfitAsNull);
+    }
+
+    /// The same table for aggregates that count a stored value as null if it does not fit its
+    /// column. Otherwise they fail, because their result would be wrong. Only the caller of a query
+    /// needs this declaration.
+    public EntityTable<V> countingUnfitAsNull() {
+        return new EntityTable<>(definition, /* countsUnfitAsNull= */ true);
     }
 
     /// The table for queries.
     public Table table() {
-        return definition.table();
+        return forQueries(definition.table());
     }
 
     /// The table with the stored values in the column [#RECORD], for [#recordOf].
     public Table tableWithRecords() {
-        return definition.tableWithRecords();
+        return forQueries(definition.tableWithRecords());
+    }
+
+    private Table forQueries(Table table) {
+        return countsUnfitAsNull ? definition.countingUnfitAsNull(table) : table;
     }
 
     /// All rows of [#tableWithRecords].

@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.indexes.Tickets.Put;
 import dev.quorate.indexes.Tickets.Ticket;
 import dev.quorate.node.Queries;
+import dev.quorate.node.RejectedException;
 import dev.quorate.query.TableScan;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
@@ -17,7 +18,9 @@ import dev.quorate.tables.Page;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.Tuple;
+import dev.quorate.tables.relation.Aggregate;
 import dev.quorate.tables.relation.Expr;
+import dev.quorate.tables.relation.JoinKind;
 import dev.quorate.tables.relation.Relation;
 import dev.quorate.tables.relation.SortKey;
 import java.math.BigDecimal;
@@ -384,6 +387,44 @@ class PagesTest {
             assertThat(dear.list(tickets.all().onReceipt(receipt -> scans.addAll(receipt.scans()))))
                     .hasSize(1);
             assertThat(scans).allMatch(scan -> scan.unfit().isEmpty());
+        }
+    }
+
+    /// Rule X8.
+    @Test
+    void anAggregateOverAValueThatDoesNotFitFailsUnlessItsTableAcceptsThat() {
+        try (Tickets tickets = new Tickets(directory)) {
+            tickets.write("odd", new Ticket("t", 0L, new BigDecimal("7.125"), List.of(), "", ""));
+            tickets.write("even", new Ticket("t", 0L, BigDecimal.TEN, List.of(), "", ""));
+        }
+        try (Tickets tickets = Tickets.indexed(directory)) {
+            Relation dear = ALL.where(column("price").gt(5));
+            tickets.awaitRowsRead(1, dear::list);
+            Relation joined = ALL.join(JoinKind.SEMI, ALL.select("_key").as("o"), "_key", "o._key");
+            List<Relation> aggregates =
+                    List.of(
+                            ALL.aggregate(Aggregate.sum(column("price"))),
+                            dear.aggregate(Aggregate.count()),
+                            joined.groupBy(List.of("price"), Aggregate.count()));
+            for (Relation one : aggregates) {
+                assertThatThrownBy(
+                                () -> {
+                                    try (Stream<Row> rows = one.stream(tickets.all())) {
+                                        var _ = rows.iterator().next();
+                                    }
+                                })
+                        .isInstanceOf(RejectedException.class)
+                        .hasMessageContainingAll("key odd", "countingUnfitAsNull()");
+            }
+            assertThat(ALL.count(tickets.all())).isEqualTo(2);
+            assertThat(
+                            Relation.of(Tickets.PLAIN.countingUnfitAsNull().table())
+                                    .where(column("price").gt(5))
+                                    .count(tickets.all()))
+                    .isEqualTo(1);
+
+            tickets.write("odd", Ticket.of("", ""));
+            assertThat(aggregates).allMatch(one -> !one.list(tickets.all()).isEmpty());
         }
     }
 }

@@ -45,6 +45,13 @@ public final class Job {
         return receipt;
     }
 
+    /// Passes the receipt to the caller's listener now, if it has further scans.
+    ///
+    /// @hidden
+    public void reportScans() {
+        query.reportLaterScans();
+    }
+
     /// The number of partitions: usually one per node.
     public int partitions() {
         return partitions.size();

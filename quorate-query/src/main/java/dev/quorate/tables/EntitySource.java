@@ -21,6 +21,11 @@ public interface EntitySource {
     /// Whether some index has a column.
     boolean isIndexed(String column);
 
+    /// Whether aggregates count values that do not fit as null; otherwise they fail.
+    default boolean countsUnfitAsNull() {
+        return false;
+    }
+
     /// Whether [#derive] can compute a column.
     boolean isInRecord(String column);
 

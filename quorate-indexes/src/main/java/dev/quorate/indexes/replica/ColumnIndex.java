@@ -4,6 +4,7 @@ import dev.quorate.kv.keyspace.KeyMarks;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.Table;
+import dev.quorate.tables.TermFormat;
 import dev.quorate.tables.Tuple;
 import dev.quorate.tables.ValueType;
 import dev.quorate.tables.store.RowDocuments;
@@ -31,7 +32,12 @@ import org.jspecify.annotations.Nullable;
 /// - All folded texts of a table share one, so that a search finds words in any of them.
 ///
 /// @param field names it in Lucene
-record ColumnIndex(TableDefinition table, List<Column> columns, String field) {
+/// @param termFormat of its texts, see [TermFormat]; 0 if it has none
+record ColumnIndex(TableDefinition table, List<Column> columns, String field, long termFormat) {
+    ColumnIndex(TableDefinition table, List<Column> columns, String field) {
+        this(table, columns, field, TermFormat.of(columns.getFirst().search()));
+    }
+
     /// The term that all documents of an index have, and their doc values.
     static final String INDEX = "index";
 
@@ -90,9 +96,9 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field) {
         return table.declared().name() + "." + columnNames();
     }
 
-    /// What a stored index must have been built with (rules X5 and X10).
+    /// What a stored index must have been built with (rules X5, X10 and X15).
     String fingerprint(KeyMarks.Frozen marks) {
-        long code = table.classesHash();
+        long code = table.classesHash() + termFormat;
         for (Column column : columns) {
             code = Hash64.of(code, column.name().hashCode());
             if (table.contents().get(column.name()) instanceof Computation computed) {
@@ -150,7 +156,7 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field) {
             return null;
         }
         long hash = Hash64.of(values.encode());
-        hash = isOrdered() ? Hash64.of(hash, TERM_FORMAT) : hash;
+        hash = isOrdered() ? Hash64.of(hash, TERM_FORMAT) : hash + termFormat;
         return causes.isEmpty()
                 ? new Entry(values, "", hash)
                 : new Entry(values, causes.getFirst(), ~hash);

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A definition as the caller of a query sees it.
-record DefinitionSource(TableDefinition table) implements EntitySource {
+record DefinitionSource(TableDefinition table, boolean countsUnfitAsNull) implements EntitySource {
     @Override
     public String name() {
         return table.declared().name();

@@ -217,12 +217,18 @@ public record TableDefinition(
 
     /// The table for queries.
     public Table table() {
-        return declared.from(new DefinitionSource(this));
+        return declared.from(new DefinitionSource(this, /* countsUnfitAsNull= */ false));
     }
 
     /// The table with the stored values.
     public Table tableWithRecords() {
-        return withColumn(EntitySource.RECORD).from(new DefinitionSource(this));
+        return withColumn(EntitySource.RECORD)
+                .from(new DefinitionSource(this, /* countsUnfitAsNull= */ false));
+    }
+
+    /// One of these tables, for aggregates that count values that do not fit as null.
+    public Table countingUnfitAsNull(Table own) {
+        return own.from(new DefinitionSource(this, /* countsUnfitAsNull= */ true));
     }
 
     /// The format of the stored values.

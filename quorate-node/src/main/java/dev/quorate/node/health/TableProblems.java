@@ -60,7 +60,7 @@ final class TableProblems {
             all.add(
                     Problem.Kind.VALUES_UNFIT.warning(
                             "cluster",
-                            "Queries read stored values as null: %s."
+                            "Stored values do not fit their columns, so filters read them as null, and aggregates fail: %s."
                                     .formatted(String.join("; ", unfit.stream().limit(5).toList())),
                             "Write or delete these entities, or declare columns that fit their"
                                     + " values."));

@@ -1,9 +1,13 @@
 package dev.quorate.tables.relation;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.node.Job;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
 import dev.quorate.query.QueryFailure;
+import dev.quorate.query.Receipt;
+import dev.quorate.query.TableScan;
+import dev.quorate.tables.EntitySource;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
 import dev.quorate.types.VShardSet;
@@ -32,7 +36,12 @@ final class RelationRun {
         }
     }
 
-    private static Stream<Tuple> run(PlanNode whole, Queries asked) {
+    private static Stream<Tuple> run(PlanNode whole, Queries given) {
+        List<String> aggregated = aggregatedIn(whole);
+        Queries asked =
+                aggregated.isEmpty()
+                        ? given
+                        : given.onReceipt(receipt -> requireFit(receipt, aggregated));
         whole.all().flatMap(PlanNode::expressions).forEach(one -> one.requireSupported(asked));
         PlanNode plan = Pushdown.narrowScans(PlacementCheck.widen(ColumnPruning.of(whole), asked));
         List<Table> tables = scansOf(plan).map(PlanNode.Scan::table).toList();
@@ -56,14 +65,45 @@ final class RelationRun {
                     .readingOnly(tablesOf(plan))
                     .streamJob(
                             "quorate.join " + String.join(", ", tablesOf(plan)),
-                            job -> new JobPlanner(job, queries.clusterVersion()).run(plan));
+                            job -> rowsOf(job, plan, queries));
         }
         List<Tuple> gathered = gather(plan, queries);
         return gathered != null
                 ? gathered.stream()
                 : queries.streamJob(
                         "quorate.relation " + String.join(", ", tablesOf(plan)),
-                        job -> new JobPlanner(job, queries.clusterVersion()).run(plan));
+                        job -> rowsOf(job, plan, queries));
+    }
+
+    /// Each row follows the scans so far, so a caller that takes only some gets no wrong aggregate.
+    private static Stream<Tuple> rowsOf(Job job, PlanNode plan, Queries queries) {
+        Stream<Tuple> rows = new JobPlanner(job, queries.clusterVersion()).run(plan);
+        return aggregatedIn(plan).isEmpty() ? rows : rows.peek(_ -> job.reportScans());
+    }
+
+    /// The tables of entities below an aggregation, except those that count unfit values as null.
+    private static List<String> aggregatedIn(PlanNode plan) {
+        return plan.all()
+                .filter(PlanNode.Group.class::isInstance)
+                .flatMap(RelationRun::scansOf)
+                .map(PlanNode.Scan::table)
+                .filter(one -> one.source() instanceof EntitySource own && !own.countsUnfitAsNull())
+                .map(Table::name)
+                .toList();
+    }
+
+    /// Rule X8.
+    private static void requireFit(Receipt receipt, List<String> tables) {
+        for (TableScan scan : receipt.scans()) {
+            if (!scan.unfit().isEmpty() && tables.contains(scan.table())) {
+                throw new RejectedException(
+                        QueryFailure.permanent(
+                                        Outcome.Code.REFUSED,
+                                        "a stored value does not fit its column, so the aggregate would be wrong: %s. Write or delete that entity, declare a column that fits, or query the table `countingUnfitAsNull()`"
+                                                .formatted(scan.unfit()))
+                                .outcome());
+            }
+        }
     }
 
     private static Stream<PlanNode.Scan> scansOf(PlanNode plan) {

@@ -87,6 +87,7 @@ final class GroupIndex implements AutoCloseable {
         committed = new CommittedState(commit);
         try {
             committed.verify(files);
+            StoredTerms.renew(writer, commit);
         } catch (IOException | RuntimeException failure) {
             IOUtils.closeWhileHandlingException(writer::rollback, directory);
             throw failure;
@@ -220,8 +221,7 @@ final class GroupIndex implements AutoCloseable {
                 queue(open -> {
                     CommittedState next = save.after(committed, files);
                     if (next != null) {
-                        open.setLiveCommitData(next.data().entrySet());
-                        open.commit();
+                        StoredTerms.commit(open, next.data());
                         committed = next;
                         durableIndex = next.index();
                         next.deleteOtherFiles(files);

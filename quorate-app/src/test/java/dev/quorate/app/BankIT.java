@@ -97,7 +97,9 @@ class BankIT {
         List<String[]> restores = new ArrayList<>();
         try (Stream<Path> all = Files.list(backups)) {
             all.filter(one -> Files.exists(one.resolve("backup.properties")))
-                    .forEach(one -> restores.add(new String[] {"restore", one.toString(), "--at", "backup"}));
+                    .forEach(one ->
+                            restores.add(
+                                    new String[] {"restore", one.toString(), "--at", "backup"}));
         }
         for (ArchivedMoments.Span span : ArchivedMoments.in(backups)) {
             Duration step = Duration.between(span.from(), span.to()).dividedBy(MOMENTS);

@@ -149,8 +149,7 @@ final class SoakOperator {
             node.wipe();
         }
         startAll();
-        SoakRun.print(
-                anyNode().run("restore", BUCKET, "--key-file", key).expect(0));
+        SoakRun.print(anyNode().run("restore", BUCKET, "--key-file", key).expect(0));
     }
 
     void startAll() throws IOException {

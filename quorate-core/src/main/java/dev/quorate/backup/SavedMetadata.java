@@ -9,6 +9,7 @@ import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RegistryValue;
+import dev.quorate.metadata.RevivedUsers;
 import dev.quorate.metadata.TaskPause;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -24,7 +25,8 @@ import java.util.stream.Stream;
 ///
 /// @param catalog its checkpoint, if there is one, and the changes after it: encoded entries
 ///   without indexes and conditions
-/// @param settings without users; of those of the cluster, only the paused classes of tasks
+/// @param settings without users; of those of the cluster, only the paused classes of tasks, and
+///   the [RevivedUsers]
 /// @param sequences the last number of each
 public record SavedMetadata(
         List<Bytes> catalog,
@@ -66,7 +68,8 @@ public record SavedMetadata(
     }
 
     private static boolean isSaved(String setting) {
-        return TaskPause.isOfClass(setting) || LEFT_OUT.stream().noneMatch(setting::startsWith);
+        boolean isSafeguard = TaskPause.isOfClass(setting) || setting.equals(RevivedUsers.SETTING);
+        return isSafeguard || LEFT_OUT.stream().noneMatch(setting::startsWith);
     }
 
     static List<Bytes> catalogOf(MetadataView view) {

@@ -16,6 +16,7 @@ import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RestoreStep;
+import dev.quorate.metadata.RevivedUsers;
 import dev.quorate.metadata.ServiceVersions;
 import dev.quorate.metadata.TaskPause;
 import dev.quorate.types.Bytes;
@@ -190,7 +191,10 @@ class MetadataRestoreTest {
 
     @Test
     void pausedClassesOfTasksStayPaused() {
-        List.of(TaskPause.ofClass("Charge"), TaskPause.ofClass("Mail"), TaskPause.endOfClass("Mail"))
+        List.of(
+                        TaskPause.ofClass("Charge"),
+                        TaskPause.ofClass("Mail"),
+                        TaskPause.endOfClass("Mail"))
                 .forEach(old::apply);
 
         fresh.restore(saved());
@@ -199,8 +203,19 @@ class MetadataRestoreTest {
     }
 
     @Test
+    void usersThatARecoveryMayHaveRevivedStayReported() {
+        old.apply(new MetadataEntry.SetClusterSetting(RevivedUsers.SETTING, "*"));
+        fresh.apply(new MetadataEntry.SetClusterSetting(ClusterSettings.ADMIN_USER + "ada", "x"));
+
+        fresh.restore(saved());
+
+        assertThat(RevivedUsers.in(fresh.view().settings())).contains(RevivedUsers.ADMIN + "ada");
+    }
+
+    @Test
     void aBackupThatIsRestoredAgainContinuesAboveItsFirstCopy() {
-        long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.parse("2030-01-01T00:00:00Z"));
+        long micros =
+                ChronoUnit.MICROS.between(Instant.EPOCH, Instant.parse("2030-01-01T00:00:00Z"));
         fresh.restore(saved().skippingNumbers(micros));
         fresh.issue("s", IssuedNumbers.last(fresh.view(), "s") + 1_000);
         Zero again = new Zero();

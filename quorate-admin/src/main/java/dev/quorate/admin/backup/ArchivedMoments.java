@@ -5,7 +5,6 @@ import dev.quorate.node.archive.ArchiveCheck;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.BackupDescription;
 import dev.quorate.node.archive.BackupSurvey;
-import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.objects.TargetAddress;

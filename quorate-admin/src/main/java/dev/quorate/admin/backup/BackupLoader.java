@@ -173,8 +173,7 @@ final class BackupLoader {
         // names the moment, so that an interrupted restore can be repeated
         String name = content.id() + "@" + moment.truncatedTo(ChronoUnit.MICROS);
         ClusterImport target =
-                ClusterImport.begin(
-                        restore, groups, name, metadata.manifest(), metadata.saved());
+                ClusterImport.begin(restore, groups, name, metadata.manifest(), metadata.saved());
         long number = target.number();
         String users = restoreUsers(saved, number);
         ClosedShards shards = restore.shards(number);

@@ -244,7 +244,11 @@ public final class AdminRequests {
     public record RestoreSource(
             @Doc(value = "absolute path of the backup, or `s3://bucket/prefix`", required = true)
                     @Nullable String directory,
-            @Doc("A time as `quorate restore --at` takes it, `backup` for only the backup, or `latest` for all archived changes. A directory of backups has the default `latest`.") @Nullable String at,
+            @Doc(
+                            "A time as `quorate restore --at` takes it, `backup` for only the"
+                                + " backup, or `latest` for all archived changes. A directory of"
+                                + " backups has the default `latest`.")
+                    @Nullable String at,
             @Doc(
                             "Absolute path of the file with the keys of an encrypted backup, on the"
                                     + " node's machine.")

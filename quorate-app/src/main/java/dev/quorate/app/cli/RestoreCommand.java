@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "restore",
         description = {
-            "Loads a backup and the archived changes after it into a cluster without data, which may have another number of nodes and groups.",
+            "Loads a backup and the archived changes after it into a cluster without data, which"
+                    + " may have another number of nodes and groups.",
             "All checksums are verified first. The cluster must be new, or emptied.",
         })
 public final class RestoreCommand implements Callable<Integer> {
@@ -149,7 +150,8 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private void verify(TargetAddress address) throws IOException {
-        BackupReport report = BackupReport.of(address, point == null ? new RestorePoint.Latest() : point);
+        BackupReport report =
+                BackupReport.of(address, point == null ? new RestorePoint.Latest() : point);
         options.print(
                 report.intact(),
                 report.lines().stream().map(line -> line + "\n").collect(Collectors.joining()));

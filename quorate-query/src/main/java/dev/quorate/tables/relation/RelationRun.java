@@ -87,9 +87,14 @@ final class RelationRun {
                 .filter(PlanNode.Group.class::isInstance)
                 .flatMap(RelationRun::scansOf)
                 .map(PlanNode.Scan::table)
-                .filter(one -> one.source() instanceof EntitySource own && !own.countsUnfitAsNull())
+                .filter(RelationRun::refusesUnfit)
                 .map(Table::name)
                 .toList();
+    }
+
+    private static boolean refusesUnfit(Table table) {
+        EntitySource source = table.source();
+        return source != null && !source.countsUnfitAsNull();
     }
 
     /// Rule X8.

@@ -8,6 +8,7 @@ import dev.quorate.admin.NodeAdmin;
 import dev.quorate.api.ClusterRole;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.entity.Tasks;
 import dev.quorate.lock.TimedLock;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
@@ -16,6 +17,7 @@ import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RestoreStep;
 import dev.quorate.metadata.ServiceVersions;
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.metadata.TaskPause;
 import dev.quorate.node.ClosedStates;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
@@ -57,6 +59,8 @@ class StandbyIT {
     record Add(long amount) implements Write<Long> {}
 
     record Get() implements Read<Long> {}
+
+    record Charge() {}
 
     @Since(2)
     record Clear() implements Write<Long> {}
@@ -181,6 +185,8 @@ class StandbyIT {
         follow();
         source.add("a", 1);
         source.node.settings().set("color", "green");
+        source.node.register(Tasks.of().on(Charge.class, (_, _) -> null));
+        source.run("outbox", "--pause", "Charge");
         long number = source.node.sequences().next("orders");
         requireClosed(standby, ClusterRole.STANDBY);
         assertThat(standby.refusal("standby", "promote")).contains("has not handed over");
@@ -201,6 +207,7 @@ class StandbyIT {
         assertThat(standby.run("standby", "promote")).contains("all writes of its source");
         assertThat(standby.add("a", 1)).isEqualTo(4);
         assertThat(standby.node.settings().get("color")).isEqualTo("green");
+        assertThat(TaskPause.classesIn(standby.node.metadata().view())).containsExactly("Charge");
         assertThat(standby.node.sequences().next("orders"))
                 .isBetween(number + 1, number + 1_000_000);
         assertThat(source.refusal("standby", "hand-over", "--cancel"))

@@ -180,12 +180,6 @@ public record BackupManifest(
         return versions;
     }
 
-    /// See [SavedMetadata#skippingNumbers].
-    public BackupManifest skippingNumbers() {
-        return new BackupManifest(
-                formats, owners, undivided, metadata.skippingNumbers(), shapes, timedLocks);
-    }
-
     /// This manifest for a program that has retired some entity types, and never reads their rows.
     public BackupManifest withoutEntities(Set<String> retired) {
         List<String> rest =

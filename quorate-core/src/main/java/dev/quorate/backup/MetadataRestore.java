@@ -47,7 +47,7 @@ public final class MetadataRestore {
                                         Math.max(
                                                 one.getValue(),
                                                 IssuedNumbers.last(view, one.getKey())))));
-        steps.add(this::floors);
+        steps.add(saved.floors()::entries);
     }
 
     private <V> void addBatches(
@@ -59,19 +59,6 @@ public final class MetadataRestore {
                     rows.subList(from, Math.min(rows.size(), from + BATCH_ENTRIES));
             steps.add(view -> batch.stream().map(one -> entry.apply(view, one)).toList());
         }
-    }
-
-    private List<MetadataEntry> floors(MetadataView view) {
-        SavedMetadata.Floors floors = saved.floors();
-        List<MetadataEntry> entries =
-                new ArrayList<>(
-                        IssuedNumbers.raising(view, floors.allSequences(), floors.fencingTokens()));
-        if (floors.surrogates() > view.surrogateHighWater()) {
-            entries.add(
-                    new MetadataEntry.SurrogateAlloc(
-                            view.surrogateHighWater(), floors.surrogates()));
-        }
-        return entries;
     }
 
     /// Whether the cluster's catalog is a beginning of the saved one, which is then completed, or

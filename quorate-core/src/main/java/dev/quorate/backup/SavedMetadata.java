@@ -45,7 +45,17 @@ public record SavedMetadata(
             List.of("cluster.", ClusterSettings.ADMIN_USER, ClusterSettings.REDIS_USER);
 
     /// Numbers after which a restored cluster continues.
-    public record Floors(long allSequences, long surrogates, long fencingTokens) {}
+    public record Floors(long allSequences, long surrogates, long fencingTokens) {
+        /// The entries after which a cluster continues above them.
+        public List<MetadataEntry> entries(MetadataView view) {
+            List<MetadataEntry> entries =
+                    new ArrayList<>(IssuedNumbers.raising(view, allSequences, fencingTokens));
+            if (surrogates > view.surrogateHighWater()) {
+                entries.add(new MetadataEntry.SurrogateAlloc(view.surrogateHighWater(), surrogates));
+            }
+            return entries;
+        }
+    }
 
     /// The application's part of a view.
     public static SavedMetadata of(MetadataView view) {
@@ -104,13 +114,8 @@ public record SavedMetadata(
         return new SavedMetadata(catalog, all, sequences, floors);
     }
 
-    /// This metadata without the numbers that its cluster may have issued since.
-    public SavedMetadata skippingNumbers() {
-        return skippingNumbers(0);
-    }
-
-    /// Also skips the numbers that earlier copies of that cluster may have issued: see
-    /// [IssuedNumbers#gapAt].
+    /// This metadata without the numbers that its cluster, or an earlier copy of that, may have
+    /// issued since: see [IssuedNumbers#gapAt].
     public SavedMetadata skippingNumbers(long nowMicros) {
         long gap = IssuedNumbers.gapAt(nowMicros);
         long highest = sequences.values().stream().reduce(floors.allSequences(), Math::max);

@@ -11,7 +11,8 @@ import java.util.List;
 ///
 /// @param epoch under which the vShards are closed; 0 in the entry whose index becomes the epoch
 /// @param closedMicros log time up to which all writes have been; 0 while the vShards close
-/// @param standby the one whose seal was seen; otherwise empty
+/// @param standby one that may have been promoted: its seal was seen, or the operator has forced the
+///   reopening; otherwise empty
 /// @hidden
 public record HandOverState(Stage stage, long epoch, long closedMicros, String standby)
         implements ClosedState {
@@ -52,6 +53,12 @@ public record HandOverState(Stage stage, long epoch, long closedMicros, String s
     /// The state after all vShards are closed.
     public HandOverState draining(long lastWriteMicros) {
         return new HandOverState(Stage.DRAINING, epoch, lastWriteMicros, standby);
+    }
+
+    /// The state after a cancellation that does not wait for the archive.
+    public HandOverState reopeningByForce() {
+        return new HandOverState(
+                Stage.REOPENING, epoch, closedMicros, standby.isEmpty() ? "unknown" : standby);
     }
 
     /// Whether a standby has sealed the archive.

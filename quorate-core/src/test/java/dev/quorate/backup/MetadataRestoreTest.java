@@ -184,7 +184,7 @@ class MetadataRestoreTest {
 
     @Test
     void theRestoreOfALaterMomentSkipsNumbersOfAllSequences() {
-        fresh.restore(saved().skippingNumbers());
+        fresh.restore(saved().skippingNumbers(0));
 
         assertThat(IssuedNumbers.last(fresh.view(), "begun later")).isEqualTo(IssuedNumbers.GAP);
     }

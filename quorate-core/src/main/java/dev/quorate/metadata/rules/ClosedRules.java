@@ -15,6 +15,7 @@ import dev.quorate.metadata.RegistryValue;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RestoreStep;
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.MarkedCause;
@@ -71,7 +72,10 @@ final class ClosedRules {
                     GroupMerge.Begin _ ->
                     true;
             case MetadataEntry.SetClusterSetting setting ->
-                    ClusterSettings.isOfApplication(setting.key());
+                    ClusterSettings.isOfApplication(setting.key())
+                            || (TaskPause.isOfClass(setting.key())
+                                    && stateOf(draft) instanceof HandOverState
+                                    && ClusterFeature.COMPLETE_CLOSING.isIn(draft.version));
             case RegistryChange.Put put ->
                     put.key().kind().equals(IssuedNumbers.SEQUENCE)
                             || (QueuedClaim.isExclusive(put.key().kind())

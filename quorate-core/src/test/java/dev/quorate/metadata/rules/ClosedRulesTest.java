@@ -23,6 +23,7 @@ import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RestoreStep;
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
@@ -100,6 +101,14 @@ class ClosedRulesTest {
         assertThat(codeAt(following, 1, new MetadataEntry.Batch(List.of(put(standby), USER))))
                 .isNull();
         assertThat(codeAt(applied(open, put(HandOverState.fencing("other"))), 1, USER)).isNull();
+    }
+
+    @Test
+    void aClassOfTasksIsPausedOnlyWhereTheStandbyGetsThePause() {
+        MetadataEntry pause = TaskPause.ofClass("Charge");
+
+        assertThat(codeAt(applied(open, put(HandOverState.BEGUN)), 1, pause)).isEqualTo(Code.CONFLICT);
+        assertThat(codeAt(following, 1, pause)).isNull();
     }
 
     @Test

@@ -2,7 +2,9 @@ package dev.quorate.kvsim.archive;
 
 import dev.quorate.kvsim.ArchiveScenario;
 import dev.quorate.metadata.HandOverState;
+import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.node.standby.HandOver;
 import dev.quorate.node.standby.StandbyCommands;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.types.NodeId;
@@ -34,6 +36,7 @@ public final class ReturningSourceRun {
         standby.cluster.simulation().heal();
         archive.begin();
         command(
+                standby,
                 "a whole standby",
                 host -> {
                     var _ = new StandbyCommands(host).follow(ArchiveRun.TARGET);
@@ -45,19 +48,19 @@ public final class ReturningSourceRun {
             default -> restartAfterPromotion();
         }
         bank.stop();
-        await("all commands to end", BOUND, () -> !standby.hasCommands());
+        await("all commands to end", BOUND, () -> !standby.hasCommands() && !source.hasCommands());
     }
 
     private void await(String what, Duration limit, BooleanSupplier condition) {
         cluster.await(what, limit, () -> condition.getAsBoolean() ? "" : source + "; " + standby);
     }
 
-    private void command(String what, SimSite.Command command, BooleanSupplier isDone) {
+    private void command(SimSite site, String what, SimSite.Command command, BooleanSupplier isDone) {
         standby.bank.repeat(
                 Duration.ofMillis(100),
                 () -> {
-                    if (!standby.hasCommands()) {
-                        standby.command("the command for " + what, command);
+                    if (!site.hasCommands()) {
+                        site.command("the command for " + what, command);
                     }
                 });
         await(what, BOUND, isDone);
@@ -66,6 +69,7 @@ public final class ReturningSourceRun {
 
     private void promote() {
         command(
+                standby,
                 "a promotion",
                 host -> new StandbyCommands(host).promote(StandbyState.Stage.FORCED),
                 standby::isPromoted);
@@ -86,6 +90,16 @@ public final class ReturningSourceRun {
                 archive.timing.takeover().multipliedBy(4),
                 this::isSealed);
         bank.count("seals beside an idle source");
+        command(
+                source,
+                "the source to reopen",
+                host -> new HandOver(host, archive.timing).cancel(/* forces= */ true),
+                () -> source.state() == null);
+        if (IssuedNumbers.lastToken(source.view) <= IssuedNumbers.lastToken(standby.view)
+                || IssuedNumbers.last(source.view, SimSite.SEQUENCE)
+                        <= IssuedNumbers.last(standby.view, SimSite.SEQUENCE)) { // S9
+            throw cluster.unsafe("the source may issue the numbers of its standby again");
+        }
     }
 
     /// Ends all nodes of the source, and leaves its clients running.

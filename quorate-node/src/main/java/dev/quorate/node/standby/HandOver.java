@@ -1,5 +1,6 @@
 package dev.quorate.node.standby;
 
+import dev.quorate.backup.SavedMetadata;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.HandOverState;
@@ -97,16 +98,13 @@ public record HandOver(StandbyHost host, ArchiveTiming timing) {
             // a sealed location takes no further segment
             states.replace(
                     present,
-                    present.at(HandOverState.Stage.REOPENING),
+                    present.reopeningByForce(),
                     List.of(new MetadataEntry.SetClusterSetting(ArchiveSettings.ARCHIVE, "")));
         } else if (present.stage() != HandOverState.Stage.REOPENING) {
             boolean mayBeFinal = present.stage() != HandOverState.Stage.CLOSING;
-            states.replace(
-                    present,
-                    present.at(
-                            mayBeFinal && !forces
-                                    ? HandOverState.Stage.CANCELLING
-                                    : HandOverState.Stage.REOPENING));
+            HandOverState.Stage next =
+                    mayBeFinal ? HandOverState.Stage.CANCELLING : HandOverState.Stage.REOPENING;
+            states.replace(present, forces ? present.reopeningByForce() : present.at(next));
         }
     }
 
@@ -135,7 +133,7 @@ public record HandOver(StandbyHost host, ArchiveTiming timing) {
         boolean isClosed = shards.close(all);
         if (state.stage() == HandOverState.Stage.REOPENING) {
             shards.withdraw(all);
-            states.replace(state, null);
+            states.replace(state, null, state.standby().isEmpty() ? List.of() : skipping(view));
         } else if (isClosed) {
             states.replace(
                     state,
@@ -143,5 +141,10 @@ public record HandOver(StandbyHost host, ArchiveTiming timing) {
                             ? state.at(HandOverState.Stage.SEALED)
                             : state.draining(host.groups().present()));
         }
+    }
+
+    /// Rule S9: a promoted standby may have issued numbers, if only to a job under `whileLeader`.
+    private List<MetadataEntry> skipping(MetadataView view) {
+        return SavedMetadata.of(view).skippingNumbers(host.state().nowMicros()).floors().entries(view);
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.node.standby;
 
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.backup.MetadataRestore;
+import dev.quorate.backup.SavedMetadata;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.StandbyState;
@@ -248,10 +249,10 @@ final class Promotion {
     private void open() {
         StandbyState state = claim.state();
         boolean isExact = state.progress().tail() == StandbyState.Tail.FINAL;
-        BackupManifest manifest =
-                isExact ? claim.kept().manifest() : claim.kept().manifest().skippingNumbers();
+        BackupManifest manifest = claim.kept().manifest();
+        SavedMetadata saved = manifest.metadata();
         StateRestore restore = host.restore();
-        MetadataRestore metadata = new MetadataRestore(manifest.metadata());
+        MetadataRestore metadata = new MetadataRestore(isExact ? saved : saved.skippingNumbers(host.state().nowMicros()));
         restore.loadMetadata(StandbyState.RESTORE, state.number(), metadata);
         restore.adoptTimedLocks(state, manifest.timedLocks());
         String loss = state.loader().problem();

@@ -1,7 +1,8 @@
 # An image of Quorate. From the source tree, after `./build release`:
 #   docker build -t quorate -f deploy/Dockerfile target/release
 # The node's directory is /var/lib/quorate. An empty one needs the variables QUORATE_CLUSTER_NAME,
-# QUORATE_CLUSTER_SECRET_FILE and QUORATE_CLUSTER_FOUNDERS.
+# QUORATE_CLUSTER_SECRET_FILE and QUORATE_CLUSTER_FOUNDERS. Clients outside the container need a
+# password: QUORATE_REDIS_PASSWORD_FILE.
 FROM eclipse-temurin:25-jre
 ARG VERSION=0.5.0-SNAPSHOT
 ADD quorate-${VERSION}.tar.gz /opt/

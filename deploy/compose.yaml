@@ -1,5 +1,6 @@
 # Three nodes on one machine, to try Quorate out. Build the image first, see the Dockerfile, then:
 #   export CLUSTER_SECRET=$(docker run --rm quorate secret)
+#   export REDISCLI_AUTH=$(docker run --rm quorate secret)    # the clients' password
 #   docker compose -f deploy/compose.yaml up --wait
 #   redis-cli -c -p 7001
 # Clients without Redis Cluster support use the ports 7000, 7100 and 7200, which are also sentinels.
@@ -13,13 +14,14 @@ x-settings: &settings
   QUORATE_CLUSTER_SECRET_FILE: /run/secrets/cluster
   QUORATE_CLUSTER_FOUNDERS: n1,n2,n3
   QUORATE_REDIS_LISTEN: 0.0.0.0:6379
+  QUORATE_REDIS_PASSWORD_FILE: /run/secrets/password
   QUORATE_ADMIN_LISTEN: 0.0.0.0:8081
   # without it, each node would plan for half of the machine
   QUORATE_MEMORY: 1536MiB
 
 x-node: &node
   image: quorate
-  secrets: [cluster]
+  secrets: [cluster, password]
   stop_grace_period: 60s
   healthcheck:
     test:
@@ -65,6 +67,7 @@ services:
 
 secrets:
   cluster: {environment: CLUSTER_SECRET}
+  password: {environment: REDISCLI_AUTH}
 
 volumes:
   n1:

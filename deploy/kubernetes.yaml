@@ -104,6 +104,7 @@ spec:
             # clients in other namespaces follow redirections to this name
             - {name: QUORATE_REDIS_ANNOUNCE, value: "$(POD).quorate.$(NAMESPACE).svc:6379"}
             - {name: QUORATE_REDIS_PLAIN, value: "0.0.0.0:6380"}
+            - {name: QUORATE_REDIS_PASSWORD_FILE, value: "/run/secrets/redis/password"}
             - {name: QUORATE_ADMIN_LISTEN, value: "0.0.0.0:8081"}
           ports:
             - {name: links, containerPort: 7400, protocol: UDP}
@@ -142,10 +143,14 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/quorate}
             - {name: secret, mountPath: /run/secrets/quorate, readOnly: true}
+            - {name: password, mountPath: /run/secrets/redis, readOnly: true}
       volumes:
         # members also start without it
         - name: secret
           secret: {secretName: quorate, optional: true, defaultMode: 0440}
+        # of the Redis user default
+        - name: password
+          secret: {secretName: quorate-password, defaultMode: 0440}
   volumeClaimTemplates:
     - metadata:
         name: data

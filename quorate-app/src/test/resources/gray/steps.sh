@@ -34,7 +34,7 @@ drop() { inside "$1" nft insert rule inet gray input "${@:2}" drop; }
 allow() { inside "$1" nft flush chain inet gray input; }
 
 start() {
-    env QUORATE_REDIS_PLAIN="10.0.0.$1:6380" LD_PRELOAD="$PWD/hold-fsync.so" HOLD_FSYNC="$PWD/hold-$1" \
+    env QUORATE_REDIS_PROTECTED_MODE=false QUORATE_REDIS_PLAIN="10.0.0.$1:6380" LD_PRELOAD="$PWD/hold-fsync.so" HOLD_FSYNC="$PWD/hold-$1" \
         NOTIFY_SOCKET="$PWD/notify-$1" WATCHDOG_USEC=400000 \
         ip netns exec "$NETWORK-10.0.0.$1" quorate start --dir "cluster/node-$1" >>"out-$1" 2>&1 &
     echo $! >"pid-$1"

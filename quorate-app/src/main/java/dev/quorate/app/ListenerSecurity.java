@@ -113,10 +113,10 @@ final class ListenerSecurity {
         if (redis != null) {
             SharedPassword.standingOf(redis.password(), settings)
                     .ifPresent(standing -> guards.add(new HostFacts.Guard(PASSWORD, standing)));
-            guards.add(
-                    new HostFacts.Guard(
-                            SettingKey.REDIS_UNCONFIRMED_USERS.key(),
-                            config.text(SettingKey.REDIS_UNCONFIRMED_USERS)));
+            for (SettingKey mode :
+                    List.of(SettingKey.REDIS_UNCONFIRMED_USERS, SettingKey.REDIS_PROTECTED_MODE)) {
+                guards.add(new HostFacts.Guard(mode.key(), config.text(mode)));
+            }
         }
         return guards;
     }

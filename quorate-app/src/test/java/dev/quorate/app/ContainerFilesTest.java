@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.node.config.SettingKey;
 import dev.quorate.app.cluster.FreePorts;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.transport.ClusterSecret;
@@ -90,6 +91,7 @@ class ContainerFilesTest {
                     .results()
                     .forEach(found -> environment.put(found.group(1), found.group(2)));
             QuorateConfig config = QuorateConfig.load(directory, environment, Map.of());
+            assertThat(config.text(SettingKey.REDIS_PASSWORD_FILE)).startsWith("/run/secrets/");
             assertThat(config.formation().founders())
                     .hasSameSizeAs(hosts)
                     .element(hosts.indexOf(host))

@@ -116,6 +116,8 @@ final class SoakNode {
                                             : "10.0.0.1,10.0.0.2,10.0.0.3,10.0.0.4,10.0.0.5",
                                     "QUORATE_CLUSTER_GROUPS",
                                     Integer.toString(SoakPlacement.GROUPS),
+                                    "QUORATE_REDIS_PROTECTED_MODE",
+                                    "false",
                                     "QUORATE_CHECK_INTERVAL",
                                     "30s"));
             builder.command().addAll(JAVA);

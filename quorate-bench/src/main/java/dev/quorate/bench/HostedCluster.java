@@ -67,6 +67,9 @@ final class HostedCluster implements Closeable {
             Path directory = home.resolve("node-" + id);
             List<String> start =
                     new ArrayList<>(List.of("env", "QUORATE_REDIS_PLAIN=" + host.at(plain)));
+            if (build.hasProtectedMode(directory)) {
+                start.add("QUORATE_REDIS_PROTECTED_MODE=false"); // only the benchmark reaches it
+            }
             start.addAll(build.command("start", "--quiet", "--dir", directory.toString()));
             processes.add(NodeProcess.start(directory, host.command(start)));
             nodes.add(

@@ -1,5 +1,7 @@
 package dev.quorate.bench;
 
+import dev.quorate.node.config.SettingKey;
+import java.io.BufferedReader;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.JavaCommand;
@@ -39,6 +41,15 @@ record QuorateBuild(String system, Path script) {
 
     boolean isCurrent() {
         return equals(CURRENT);
+    }
+
+    /// Whether it has the setting `redis.protected-mode`: a node refuses one that it lacks.
+    boolean hasProtectedMode(Path node) throws IOException {
+        Process listing =
+                new ProcessBuilder(command("config", "explain", "--dir", node.toString())).redirectErrorStream(true).start();
+        try (BufferedReader lines = listing.inputReader()) {
+            return lines.readAllAsString().contains(SettingKey.REDIS_PROTECTED_MODE.key());
+        }
     }
 
     /// Starts `quorate dev` with three nodes.

@@ -177,12 +177,34 @@ class RevokedRightsTest {
     }
 
     @Test
-    void asInRedisDisablingAUserRefusesOnlyNewLogins() throws IOException {
+    void switchingAUserOffDisconnectsItsClients() throws IOException {
+        admin.call("ACL SETUSER u >pw");
+        Client withPassword = running.connect();
+        withPassword.call("AUTH u pw");
+
         admin.call("ACL SETUSER u off");
+
+        assertThat(withPassword.ended()).isTrue();
+        assertThat(admin.call("AUTH u pw")).startsWith("-WRONGPASS");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"off", ">secret"})
+    void closingTheDefaultUserDisconnectsTheOtherClientsThatGaveNoPassword(String rule)
+            throws IOException {
+        Client anonymous = running.connect();
+        anonymous.call("SUBSCRIBE c");
+        Client guessing = running.connect();
+        assertThat(guessing.call("AUTH default any")).isEqualTo("+OK");
+
+        assertThat(admin.call("ACL SETUSER default " + rule)).isEqualTo("+OK");
+
+        assertThat(anonymous.ended()).isTrue();
+        assertThat(guessing.ended()).isTrue();
         assertThat(user.call("SET a 1")).isEqualTo("+OK");
-        assertThat(admin.call("AUTH u any")).startsWith("-WRONGPASS");
-        admin.call("ACL SETUSER u -@all");
-        assertThat(user.call("SET a 1")).startsWith("-NOPERM");
+        assertThat(admin.call("GET a")).isEqualTo("1");
+        user.call("ACL SETUSER default off -get");
+        assertThat(admin.ended()).isTrue();
     }
 
     @ParameterizedTest

@@ -188,18 +188,13 @@ class TlsTest {
     }
 
     @Test
-    void clientsOfOtherHostsAreUnprotectedWithoutPasswordAndCertificate() throws Exception {
+    void onlyAClientCertificateReplacesProtectedMode() throws Exception {
         identity("a");
-        InetAddress own = InetAddress.getLoopbackAddress();
-        InetAddress other = InetAddress.ofLiteral("192.0.2.1");
-        TlsFiles encrypting = files("a", null);
-        TlsFiles identifying = files("a", directory.resolve("a.cert"));
+        ListenerOptions plain = ListenerOptions.at("127.0.0.1", 0);
 
-        assertThat(ClientInitializer.isUnprotected(other, Users.DEFAULT, null)).isTrue();
-        assertThat(ClientInitializer.isUnprotected(other, Users.DEFAULT, encrypting)).isTrue();
-        assertThat(ClientInitializer.isUnprotected(other, Users.DEFAULT, identifying)).isFalse();
-        assertThat(ClientInitializer.isUnprotected(other, Users.NONE, null)).isFalse();
-        assertThat(ClientInitializer.isUnprotected(own, Users.DEFAULT, null)).isFalse();
+        assertThat(plain.withTls(files("a", null)).refusesOtherHosts()).isTrue();
+        assertThat(plain.withTls(files("a", directory.resolve("a.cert"))).refusesOtherHosts())
+                .isFalse();
     }
 
     @Test

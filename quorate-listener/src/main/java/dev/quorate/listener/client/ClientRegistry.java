@@ -161,16 +161,11 @@ public class ClientRegistry {
         connected.keySet().forEach(this::checkRights);
     }
 
-    /// Disconnects a client whose user was deleted, or may not receive all of its messages now.
+    /// Disconnects a client whose login has ended, or that may not receive all of its messages now.
     /// Ends a waiting command that has lost a right.
     public void checkRights(ConnectionContext session) {
-        AccessRules rules = users.find(session.user());
-        boolean mayStay =
-                rules == null
-                        ? session.user().equals(Users.NONE)
-                        : session.keepsLogin(rules) && session.maySubscribe(rules);
         Channel channel = connected.get(session);
-        if (!mayStay && channel != null) {
+        if (channel != null && !session.mayStay()) {
             var _ = channel.close();
         }
         session.unblockIfRevoked();

@@ -28,6 +28,15 @@ public class ConnectionContext {
     /// [Users#restored] at the last login.
     private volatile String restored;
 
+    /// Changes together with `user`, under the lock of this object.
+    private Login login = Login.UNCONFIRMED;
+
+    /// The rules that this connection has last given its own user; null if it has not.
+    private volatile @Nullable String ownRules;
+
+    private volatile boolean isChangingOwnUser;
+    private volatile boolean needsCredential;
+
     private final String remote;
     private final String local;
     private final long openedNanos;
@@ -49,6 +58,14 @@ public class ConnectionContext {
     private volatile String libraryVersion = "";
     private volatile String lastCommand = "NULL";
 
+    /// How the connection has got its user.
+    private enum Login {
+        /// From users that may be stale, so only `PING` and `QUIT` are executed.
+        UNCONFIRMED,
+        WITHOUT_PASSWORD,
+        WITH_PASSWORD
+    }
+
     public ConnectionContext(
             long id, ListenerRole role, Users users, String remote, String local, long nowNanos) {
         this.users = users;
@@ -68,9 +85,35 @@ public class ConnectionContext {
     }
 
     /// Begins as the user of new connections, after the users were confirmed.
-    public void admit() {
+    public synchronized void admit() {
         restored = users.restored();
-        user = users.initial();
+        user = needsCredential ? Users.NONE : users.initial();
+        login = Login.WITHOUT_PASSWORD;
+    }
+
+    /// Marks a new connection as one that protected mode applies to.
+    public void requireCredential() {
+        needsCredential = true;
+        user = Users.NONE;
+    }
+
+    /// Whether protected mode refuses this client now. May be called by any thread.
+    public boolean isDenied() {
+        return needsCredential && users.initial().equals(Users.DEFAULT);
+    }
+
+    /// Changes a user. As in Redis, a connection that changes its own stays logged in.
+    public void changeUser(String changed, List<String> rules) throws RefusedException {
+        isChangingOwnUser = changed.equals(user);
+        try {
+            users.change(changed, rules);
+            AccessRules after = users.find(changed);
+            if (isChangingOwnUser && after != null) {
+                ownRules = after.stored();
+            }
+        } finally {
+            isChangingOwnUser = false;
+        }
     }
 
     /// The rights that the present request needs; null for none.
@@ -83,11 +126,31 @@ public class ConnectionContext {
         permit = needed;
     }
 
-    /// Whether the login is still valid. One from before a restore is not, if the restored user
-    /// needs a password. May be called by any thread.
-    boolean keepsLogin(AccessRules rules) {
+    /// Whether the present users let this client stay connected. May be called by any thread.
+    boolean mayStay() {
+        AccessRules rules;
+        synchronized (this) {
+            rules = users.find(user);
+            if (rules == null) {
+                return user.equals(Users.NONE);
+            }
+            if (isDenied() || !keepsLogin(rules)) {
+                return false;
+            }
+        }
+        return maySubscribe(rules);
+    }
+
+    /// Whether the login is still valid. It ends when its user is switched off. If the user needs a
+    /// password, so does a login without one, or from before a restore.
+    private boolean keepsLogin(AccessRules rules) {
         if (rules.isEnabled() && rules.hasNoPassword()) {
             restored = users.restored();
+        } else if (login != Login.UNCONFIRMED
+                && (login == Login.WITHOUT_PASSWORD || !rules.isEnabled())
+                && !isChangingOwnUser
+                && !rules.stored().equals(ownRules)) {
+            return false;
         }
         return restored.equals(users.restored());
     }
@@ -419,10 +482,12 @@ public class ConnectionContext {
         return Reply.OK;
     }
 
-    private void logIn(String wanted, Bytes password) throws RefusedException {
+    private synchronized void logIn(String wanted, Bytes password) throws RefusedException {
         String seen = users.restored();
-        users.logIn(wanted, password, this);
+        AccessRules rules = users.logIn(wanted, password, this);
         restored = seen;
+        ownRules = null;
+        login = rules.hasNoPassword() ? Login.WITHOUT_PASSWORD : Login.WITH_PASSWORD;
         user = wanted;
     }
 

@@ -34,6 +34,7 @@ public final class ListenerOptions {
     private int threads = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 16);
     private CommandOrder order = CommandOrder.CONNECTION;
     private Bytes password = Bytes.EMPTY;
+    private boolean isProtected = true;
     private Duration slowThreshold = Duration.ofMillis(100);
     private int slowLogLength = 128;
     private @Nullable TlsFiles tls;
@@ -59,8 +60,7 @@ public final class ListenerOptions {
 
     /// Default settings, with a listener for cluster clients.
     ///
-    /// @param host address to listen on; use loopback unless the network is trusted, since there is
-    ///   no password
+    /// @param host address to listen on
     /// @param port `0` for any free one
     public static ListenerOptions at(String host, int port) {
         return of(new Listener(ListenerRole.CLUSTER, host, port));
@@ -147,6 +147,11 @@ public final class ListenerOptions {
     /// Copy whose user `default` needs a password, until `ACL SETUSER` replaces it.
     public ListenerOptions withPassword(Bytes secret) {
         return with(copy -> copy.password = secret);
+    }
+
+    /// Copy that serves other hosts even while the user `default` needs no password.
+    public ListenerOptions withoutProtectedMode() {
+        return with(copy -> copy.isProtected = false);
     }
 
     /// Copy with another number of event loops.
@@ -271,6 +276,12 @@ public final class ListenerOptions {
         return password;
     }
 
+    /// Whether other hosts are refused while the user `default` needs no password. A client
+    /// certificate is a credential, too.
+    public boolean refusesOtherHosts() {
+        return isProtected && (tls == null || !tls.needsClientCertificates());
+    }
+
     public int threads() {
         return threads;
     }
@@ -322,6 +333,7 @@ public final class ListenerOptions {
         copy.threads = threads;
         copy.order = order;
         copy.password = password;
+        copy.isProtected = isProtected;
         copy.slowThreshold = slowThreshold;
         copy.slowLogLength = slowLogLength;
         copy.reads = reads;

@@ -52,9 +52,6 @@ public final class Users {
     private volatile String restored = "";
     private String defaultRules = "";
 
-    /// How often the password of another node's file has closed the open user `default`.
-    private int closings;
-
     private final AtomicLong revision = new AtomicLong();
 
     /// @param password of the user `default`, as [Credentials] decides; empty for none
@@ -78,23 +75,15 @@ public final class Users {
                 Credentials.inForce(
                         texts.getOrDefault(DEFAULT, ""), initialRules(), shared, hash, isPublished);
         if (!texts.equals(stored) || !ofDefault.equals(defaultRules)) {
-            boolean wasOpen = initial().equals(DEFAULT);
             Map<String, AccessRules> loaded = new TreeMap<>();
             texts.forEach((name, rules) -> loaded.put(name, parsed(name, rules)));
             loaded.put(DEFAULT, parsed(DEFAULT, ofDefault));
             users = loaded;
             stored = Map.copyOf(texts);
             defaultRules = ofDefault;
-            // as in Redis, only a password from ACL SETUSER keeps the connected clients
-            if (wasOpen
-                    && initial().equals(NONE)
-                    && !shared.isEmpty()
-                    && ofDefault.contains(shared)) {
-                closings++;
-            }
             revision.incrementAndGet();
         }
-        restored = restore + " " + closings;
+        restored = restore;
     }
 
     private String initialRules() {
@@ -110,8 +99,8 @@ public final class Users {
                 });
     }
 
-    /// Whether any user was defined. If not, every client may do everything, and those that are
-    /// connected would stay so after a new password, too.
+    /// Whether any user was defined. If not, connected clients have no rights that a
+    /// confirmation could protect.
     boolean areDefined() {
         return !stored.isEmpty();
     }
@@ -179,14 +168,16 @@ public final class Users {
 
     /// Checks a password.
     ///
+    /// @return the rules that accept it
     /// @throws RefusedException if it is wrong, or there is no such user
-    void logIn(String name, Bytes password, ConnectionContext client) throws RefusedException {
+    AccessRules logIn(String name, Bytes password, ConnectionContext client) throws RefusedException {
         AccessRules rules = users.get(name);
         if (rules == null || !rules.accepts(password)) {
             log.add(new RefusedException.Denial(Reason.AUTH, "AUTH"), name, client);
             throw RefusedException.because(
                     "WRONGPASS invalid username-password pair or user is disabled.");
         }
+        return rules;
     }
 
     /// Checks that a client may execute a command, and adds that to the [Permit] of its request.

@@ -80,15 +80,15 @@ final class AclCommands {
                     checkNames(rule);
                     checkEncoding(rule);
                 }
-                yield blocking(() -> setUser(rest.getFirst().toUtf8(), rules));
+                yield blocking(() -> setUser(session, rest.getFirst().toUtf8(), rules));
             }
             case "deluser" -> blocking(() -> deleteUsers(rest));
             default -> new Plan.Answer(answer(subcommand, session, request, rest));
         };
     }
 
-    private Reply setUser(String name, List<String> rules) throws RefusedException {
-        users.change(name, rules);
+    private Reply setUser(ConnectionContext session, String name, List<String> rules) throws RefusedException {
+        session.changeUser(name, rules);
         clients.enforceUsers();
         return Reply.OK;
     }

@@ -29,11 +29,8 @@ import org.slf4j.LoggerFactory;
 // a refused client is disconnected whether or not the error could be sent
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class ClientInitializer {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientInitializer.class);
-
     private final RequestDispatcher dispatcher;
     private final CommandExecutor.Factory executors;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /// Serves the clients of one listener.
     public ClientInitializer(RequestDispatcher dispatcher, CommandExecutor.Factory executors) {
@@ -79,22 +76,19 @@ public final class ClientInitializer {
                     .addLast(new IdleStateHandler(0, 0, idle.toMillis(), TimeUnit.MILLISECONDS));
         }
         ConnectionContext session = dispatcher.newSession(text(remote), text(local));
-        if (isUnprotected(remote.getAddress(), session.user(), tls) && !hasWarned.getAndSet(true)) {
-            LOG.warn(
-                    "The Redis client {} of another host is connected without a password or"
-                            + " certificate, as all clients of this port can be. Set a password"
-                            + " with `ACL SETUSER default >PASSWORD`",
-                    session.remote());
+        if (dispatcher.options().refusesOtherHosts()
+                && !isLocal(remote.getAddress(), local.getAddress())) {
+            session.requireCredential();
         }
         dispatcher.clients().add(session, channel);
         channel.pipeline().addLast(new Connection(dispatcher, executors, session));
     }
 
-    /// Whether a client is on another host, and needed neither a password nor a certificate.
-    public static boolean isUnprotected(InetAddress client, String user, @Nullable TlsFiles tls) {
-        return !client.isLoopbackAddress()
-                && !user.equals(Users.NONE)
-                && (tls == null || !tls.needsClientCertificates());
+    /// Whether a connection is from this host. The kernel gives such a client the address that it
+    /// connects to. A loopback address that connects to another one belongs to a transparent proxy,
+    /// such as the sidecar of a service mesh.
+    private static boolean isLocal(InetAddress remote, InetAddress local) {
+        return remote.equals(local) || (remote.isLoopbackAddress() && local.isLoopbackAddress());
     }
 
     private static String text(InetSocketAddress address) {

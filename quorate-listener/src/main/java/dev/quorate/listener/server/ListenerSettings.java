@@ -63,6 +63,9 @@ public final class ListenerSettings {
                         .withSlowLog(
                                 config.doors().slowLog().threshold(),
                                 config.doors().slowLog().length());
+        if (config.text(SettingKey.REDIS_PROTECTED_MODE).equals("false")) {
+            options = options.withoutProtectedMode();
+        }
         TlsFiles tls = tls(config);
         shared.follow(quorate);
         return tls == null ? options : options.withTls(tls);

@@ -25,6 +25,14 @@ final class LoginGate {
     private static final List<String> DISCOVERY =
             List.of("auth", "hello", "sentinel", "cluster", "info");
 
+    /// The last reply to a client that protected mode refuses.
+    static final Reply DENIED =
+            new Reply.Failure(
+                    "DENIED Quorate refuses clients of other hosts while the user default needs no"
+                        + " password. Set redis.password-file on the nodes, or send `ACL SETUSER"
+                        + " default >PASSWORD` from a node's own host. To give all rights to every"
+                        + " host instead, set redis.protected-mode = false");
+
     private final Users users;
     private final ConnectionContext session;
     private final RequestDispatcher dispatcher;
@@ -84,6 +92,12 @@ final class LoginGate {
         }
         verdict = null;
         return is(request, "ping") || is(request, "quit") ? Verdict.PASS : known;
+    }
+
+    /// Whether protected mode refuses the client. Before the users are confirmed, they may only
+    /// seem to be open, as on a node that has just started.
+    boolean isDenied() {
+        return isAdmitted && session.isDenied();
     }
 
     /// The reply to a refused request. If later commands depend on it, the connection is closed:

@@ -194,6 +194,12 @@ final class RequestIntake {
         if (held != null) {
             return null;
         }
+        if (gate.isDenied()) {
+            releaseLarge();
+            session.begin();
+            Plan denial = new Plan.FinalAnswer(LoginGate.DENIED);
+            return new Planned(denial, List.of(), 0, 0, ReplyLimit.NONE, null);
+        }
         TaggedRequest tagged = TaggedRequest.of(session, request);
         Plan plan = tagged == null ? plan(request, verdict) : plan(tagged, verdict);
         request = tagged == null ? request : tagged.command();

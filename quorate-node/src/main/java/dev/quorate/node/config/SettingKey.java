@@ -260,6 +260,12 @@ public enum SettingKey {
             SettingType.FILE,
             "",
             "file with the password of the Redis user default, until ACL SETUSER replaces it"),
+    REDIS_PROTECTED_MODE(
+            "redis.protected-mode",
+            SettingType.BOOLEAN,
+            "true",
+            "whether clients of other hosts are refused while the Redis user default needs no"
+                    + " password; false gives all rights to every host that reaches a port"),
     REDIS_READS(
             "redis.reads",
             SettingType.CONSISTENCY,

@@ -119,11 +119,14 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 300
+            # otherwise the pod's period applies, and a hung node is killed only after an hour
+            terminationGracePeriodSeconds: 60
           livenessProbe:
             httpGet: {path: /health/live, port: admin}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 60
           readinessProbe:
             httpGet: {path: /health/ready, port: admin}
             periodSeconds: 2

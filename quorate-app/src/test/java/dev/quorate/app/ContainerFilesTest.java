@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.regex.Matcher;
 import dev.quorate.node.config.SettingKey;
 import dev.quorate.app.cluster.FreePorts;
 import dev.quorate.node.config.QuorateConfig;
@@ -80,6 +83,20 @@ class ContainerFilesTest {
                 "kubernetes.yaml",
                 "name: (QUORATE_\\w+), value: \"(.*)\"",
                 List.of("quorate-0", "quorate-1", "quorate-2"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"startupProbe", "livenessProbe"})
+    void aFailedProbeDoesNotWaitForTheGracePeriodOfThePod(String probe) throws IOException {
+        Matcher own =
+                Pattern.compile(
+                                probe
+                                        + ":(?:\n {12}.*)*\n {12}terminationGracePeriodSeconds:"
+                                        + " (\\d+)")
+                        .matcher(Files.readString(DEPLOY.resolve("kubernetes.yaml")));
+
+        assertThat(own.find()).isTrue();
+        assertThat(Integer.parseInt(own.group(1))).isLessThanOrEqualTo(120);
     }
 
     private void assertReplicasAreFounders(String file, String variable, List<String> hosts)

@@ -114,6 +114,8 @@ class EntityOperationsIT {
                 "--class-path",
                 Path.of(Ledger.class.getProtectionDomain().getCodeSource().getLocation().toURI()),
                 "--apply",
+                "--revoke-users",
+                "none",
                 "--lost",
                 "2,3");
         Files.move(aside, settings);

@@ -88,8 +88,10 @@ class LedgerDisasterIT {
                         "--machines",
                         ServiceLedger.class.getName() + "#SERVICE",
                         "--class-path",
-                        classesOfExamples());
-        assertThat(quorate(0, "recover", "--dir", survivor, "--apply", "--lost", "2,3"))
+                        classesOfExamples(),
+                        "--revoke-users",
+                        "none");
+        assertThat(quorate(0, "recover", "--dir", survivor, "--apply", "--lost", "2,3", "--revoke-users", "none"))
                 .startsWith(plan.substring(0, plan.indexOf("Nothing was changed")));
         ExampleProcess.startAll(List.of(first));
         assertHasBooksAndDefinitions(first, token);

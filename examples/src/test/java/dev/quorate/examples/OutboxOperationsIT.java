@@ -240,6 +240,8 @@ class OutboxOperationsIT {
                 "--class-path",
                 Path.of(Shop.class.getProtectionDomain().getCodeSource().getLocation().toURI()),
                 "--apply",
+                "--revoke-users",
+                "none",
                 "--lost",
                 "2,3");
 

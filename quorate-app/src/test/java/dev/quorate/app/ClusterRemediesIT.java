@@ -4,6 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.node.recovery.StoppedMachines;
+import dev.quorate.node.recovery.ClusterRecovery;
+import dev.quorate.node.directory.RecoveryMark;
+import dev.quorate.node.directory.ClusterCatalog;
+import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.kv.state.KvStateMachine;
+import dev.quorate.kv.machine.StoppedRows;
+import dev.quorate.kv.machine.RowStorage;
+import java.io.IOException;
 import dev.quorate.boundary.DamagedData;
 import dev.quorate.enrolment.IdentityConflicts;
 import dev.quorate.metadata.MetadataCodec;
@@ -230,7 +239,7 @@ class ClusterRemediesIT {
         try (Fleet fleet = new Fleet(directory, 1, Map.of())) {
             fleet.startAll();
             fleet.stop(3);
-            String[] recovery = {"recover", "--apply", "--lost", "1,2"};
+            String[] recovery = {"recover", "--apply", "--lost", "1,2", "--revoke-users", "none"};
             for (String[] command : List.of(new String[] {"recover"}, recovery)) {
                 Fleet.Ran refused = fleet.run(3, command);
                 refused.expect(Main.FAILED);
@@ -300,7 +309,8 @@ class ClusterRemediesIT {
             fleet.stop(3);
             String next = remedy.run("recover").lines().toList().getLast();
             assertThat(next).isEqualTo("add --apply --lost 1,2 --revoke-users NAMES");
-            fleet.run(3, "recover", "--apply", "--lost", "1,2").expect(0);
+            interruptAnUndecidedRecovery(fleet.home(3));
+            fleet.run(3, "recover", "--apply").expect(0);
             fleet.start(3);
 
             remedy =
@@ -319,6 +329,21 @@ class ClusterRemediesIT {
             try (Jedis jedis = connect(fleet, 3)) {
                 assertThat(jedis.aclUsers()).containsExactlyInAnyOrder("default", "kept");
             }
+        }
+    }
+
+    /// Stores a decision that keeps all users unconfirmed, as 0.4.0 could. A new one is refused.
+    private static void interruptAnUndecidedRecovery(Path home) throws IOException {
+        RowStorage storage = RunningNode.machines(QuorateConfig.load(home)).storage();
+        StoppedMachines stores = new StoppedRows(_ -> storage, KvStateMachine::new);
+        try {
+            ClusterRecovery recovery = ClusterRecovery.readAny(List.of(home), stores);
+            assertThatThrownBy(() -> recovery.apply(0)).hasMessageContaining("call revoking()");
+            NodeDirectory node = new NodeDirectory(home);
+            new RecoveryMark(ClusterCatalog.load(node.catalog()).cluster(), 0, recovery.decision())
+                    .save(node.recovery());
+        } finally {
+            stores.release();
         }
     }
 

@@ -99,19 +99,41 @@ class RecoveredUsersIT {
     }
 
     @Test
-    void aScriptOfAnEarlierReleaseIsWarnedAndItsRecoveryCanBeRepeated() throws Exception {
+    void aScriptMustDecideAlthoughTheSurvivorHasNeverSeenAPassword() throws Exception {
+        try (Fleet fleet = new Fleet(directory, 1, Map.of())) {
+            fleet.startAll();
+            fleet.stop(3);
+            try (Jedis jedis = new Jedis(HostAndPort.from(fleet.redis(1)))) {
+                jedis.aclSetUser("default", ">first");
+            }
+            fleet.killAll();
+
+            Fleet.Ran undecided = fleet.run(3, "recover", "--apply", "--lost", "1,2", "--yes");
+
+            undecided.expect(Main.FAILED);
+            assertThat(undecided.errors()).contains("Nothing was changed", "--revoke-users");
+            String out = recover(fleet, "all").expect(0);
+            fleet.start(3);
+            as(fleet, 3, "default", passwordIn(out), Jedis::ping);
+            try (Jedis jedis = new Jedis(HostAndPort.from(fleet.redis(3)))) {
+                assertThatThrownBy(() -> jedis.get("k")).hasMessageContaining("NOAUTH");
+            }
+        }
+    }
+
+    @Test
+    void aRecoveryThatKeptTooManyUsersCanBeRepeatedFromItsCopy() throws Exception {
         try (Fleet fleet = new Fleet(directory, 1, Map.of())) {
             loseRevocations(fleet);
 
-            String out = fleet.run(3, "recover", "--apply", "--lost", "1,2").expect(0);
+            String out = recover(fleet, "none").expect(0);
 
-            assertThat(out.lines().toList().getLast()).contains("all users were kept");
             Matcher copy = Pattern.compile("The state before is in (.*)\\.").matcher(out);
             assertThat(copy.find()).as(out).isTrue();
             Path aside = Files.move(Path.of(copy.group(1)), directory.resolve("copy"));
             Files.move(fleet.home(3), directory.resolve("kept-users"));
             Files.move(aside, fleet.home(3));
-            assertThat(recover(fleet, "admin:amy").expect(0)).doesNotContain("all users were kept");
+            recover(fleet, "admin:amy").expect(0);
             fleet.start(3);
             as(fleet, 3, "app", "kept", Jedis::ping);
             assertThat(fleet.run(3, "user", "list").expect(0))

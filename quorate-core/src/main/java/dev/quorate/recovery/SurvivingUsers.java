@@ -94,14 +94,25 @@ public final class SurvivingUsers {
         return extended(decision, changes);
     }
 
+    /// Whether the decision keeps credentials whose revocation may be lost, without a [#confirm].
+    public static boolean isUnconfirmed(RecoveryDecision decision) {
+        String listed = "";
+        for (LogExtension extension : decision.extensions()) {
+            if (extension.group().equals(GroupId.METADATA)) {
+                for (MetadataEntry change : changes(extension.entries())) {
+                    if (change instanceof MetadataEntry.SetClusterSetting setting
+                            && setting.key().equals(RevivedUsers.SETTING)) {
+                        listed = setting.value();
+                    }
+                }
+            }
+        }
+        return !listed.isEmpty();
+    }
+
     /// The decision with a further entry by which the operator confirms the remaining users.
     public RecoveryDecision confirm(RecoveryDecision decision) {
-        boolean isListed =
-                changes(ofMetadata(decision).entries()).stream()
-                        .anyMatch(change ->
-                                change instanceof MetadataEntry.SetClusterSetting setting
-                                        && setting.key().equals(RevivedUsers.SETTING));
-        return isListed
+        return isUnconfirmed(decision)
                 ? extended(
                         decision,
                         List.of(new MetadataEntry.SetClusterSetting(RevivedUsers.SETTING, "")))

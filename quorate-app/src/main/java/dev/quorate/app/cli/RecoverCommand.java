@@ -159,9 +159,6 @@ public final class RecoverCommand implements Callable<Integer> {
             print(isJson, "Recovered: start the nodes, then join new ones.");
             copies.forEach(copy -> print(isJson, "The state before is in " + copy + "."));
             print(isJson, "Tasks of entities wait until `quorate outbox --resume`.");
-            if (decided.isUnasked()) {
-                print(isJson, UserRevocation.UNDECIDED);
-            }
         } else if (recovery.isBegun()) {
             print(isJson, "A recovery was interrupted: complete it with --apply.");
         } else if (document.needed()) {
@@ -171,7 +168,7 @@ public final class RecoverCommand implements Callable<Integer> {
                     isJson,
                     "Nothing was changed. To recover, and to refuse the lost nodes for ever:");
             List<Long> gone = document.lost();
-            boolean needsUsers = revocation.isMissing(recovery, document.mayLackMetadata());
+            boolean needsUsers = revocation.isMissing(document.mayLackMetadata());
             print(
                     isJson,
                     "add --apply"

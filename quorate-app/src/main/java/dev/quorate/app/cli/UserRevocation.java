@@ -19,28 +19,23 @@ import picocli.CommandLine.Option;
 /// password.
 final class UserRevocation {
     private static final int PASSWORD_BYTES = 32;
+    private static final String UNDECIDED =
+            "Nothing was changed: a new password or the removal of a user may be lost. Name the"
+                    + " users to revoke with --revoke-users, or all or none.";
 
     @Option(
             names = "--revoke-users",
             paramLabel = "NAMES",
             description =
                     "Users to remove before any node starts, such as admin:amy,redis:app, or all or"
-                            + " none. redis:default gets a new password instead. Without this a"
-                            + " terminal asks, and a script keeps all users, which is deprecated.")
+                            + " none. redis:default gets a new password instead. Required if group 0"
+                            + " may lack entries, unless a terminal can ask.")
     private List<String> given = new ArrayList<>();
-
-    /// The last line of a recovery that keeps the users without a decision.
-    static final String UNDECIDED =
-            "Warning: all users were kept, because --revoke-users is missing. That is deprecated."
-                    + " If a user was removed or changed recently, start no node: replace each"
-                    + " directory by its copy, and recover again with this option. `quorate health`"
-                    + " lists the users until `quorate user confirm`.";
 
     /// A recovery with its revocations.
     ///
     /// @param lines what the operator must be told before the first change
-    /// @param isUnasked whether users are kept although the operator should have decided on them
-    record Decided(ClusterRecovery recovery, List<String> lines, boolean isUnasked) {}
+    record Decided(ClusterRecovery recovery, List<String> lines) {}
 
     /// The warning for a recovery in which group 0 may lack entries.
     static String warning(SurvivingUsers users) {
@@ -62,9 +57,10 @@ final class UserRevocation {
         return given.equals(List.of(SurvivingUsers.DEFAULT));
     }
 
-    /// Whether the option is missing although a revoked credential may have survived.
-    boolean isMissing(ClusterRecovery recovery, boolean mayLackMetadata) {
-        return !isGiven() && mayLackMetadata && recovery.users().hasCredentials();
+    /// Whether the option is missing although a revocation may be lost. That includes the first
+    /// password, so it also holds if the survivors have no credential.
+    boolean isMissing(boolean mayLackMetadata) {
+        return !isGiven() && mayLackMetadata;
     }
 
     /// Checks the option as [#decide] does, and says what it would do.
@@ -79,7 +75,7 @@ final class UserRevocation {
 
     /// Adds the users of the option to a recovery, or else those that the operator enters.
     ///
-    /// @throws CommandFailure if that would leave no way to manage the Redis users
+    /// @throws CommandFailure if neither decides, or that would leave no way to manage the Redis users
     Decided decide(ClusterRecovery recovery, boolean mayLackMetadata, Confirmation confirmation) {
         if (recovery.isBegun()) {
             return continued(
@@ -87,25 +83,22 @@ final class UserRevocation {
         }
         SurvivingUsers users = recovery.users();
         List<String> answers = given;
-        boolean isMissing = isMissing(recovery, mayLackMetadata);
-        if (isMissing) {
+        if (isMissing(mayLackMetadata)) {
             answers =
-                    confirmation
+                    List.of(confirmation
                             .ask("Users to revoke (names as listed above, all or none):")
-                            .stream()
-                            .toList();
+                            .orElseThrow(() -> new CommandFailure(UNDECIDED)));
         }
         NavigableSet<String> names = names(users, answers);
         if (answers.isEmpty()) {
-            return new Decided(recovery, List.of(), isMissing);
+            return new Decided(recovery, List.of());
         }
         byte[] random = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(random);
         String password = HexFormat.of().formatHex(random);
         return new Decided(
                 revoking(recovery, names, password),
-                lines(names, "the password " + password),
-                /* isUnasked= */ false);
+                lines(names, "the password " + password));
     }
 
     private static ClusterRecovery revoking(
@@ -131,8 +124,7 @@ final class UserRevocation {
         }
         return new Decided(
                 recovery,
-                lines(revoked, "the password that the interrupted run has printed."),
-                /* isUnasked= */ false);
+                lines(revoked, "the password that the interrupted run has printed."));
     }
 
     private static List<String> lines(NavigableSet<String> names, String password) {

@@ -208,8 +208,7 @@ public final class ClusterRecovery {
         return SurvivingUsers.of(new Directories(nodes, machines));
     }
 
-    /// This recovery, which also removes some of the [#users], and confirms the others. Without
-    /// this call, the cluster's problems list the users whose revocation may be lost. If nothing is
+    /// This recovery, which also removes some of the [#users], and confirms the others. If nothing is
     /// to be recovered, it needs the directories of all nodes.
     ///
     /// @param defaultRules the stored rules that the Redis user `default` gets if it is named
@@ -265,7 +264,13 @@ public final class ClusterRecovery {
     ///
     /// @param nowMillis wall clock, which names the copies
     /// @return the copies of the directories before the first change
+    /// @throws RecoveryRefused if revocations may be lost, and [#revoking] was not called
     public List<Path> apply(long nowMillis) throws IOException {
+        if (!isBegun() && SurvivingUsers.isUnconfirmed(decision)) {
+            throw new RecoveryRefused(
+                    "a new password or the removal of a user may be lost: call revoking() with the"
+                            + " users to revoke, or with none");
+        }
         ClusterId cluster = nodes.getFirst().catalog().cluster();
         RecoveryMark mark = begun == null ? new RecoveryMark(cluster, nowMillis, decision) : begun;
         plan().steps().forEach(step -> node(step.leader().node()));

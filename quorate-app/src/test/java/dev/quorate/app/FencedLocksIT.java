@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.stream.Stream;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.client.QuorateClient;
@@ -195,6 +196,25 @@ class FencedLocksIT {
             assertThat(output(holder, 76).getLast()).contains("was lost");
             // a process that has ended has no command, even before its new parent collects it
             await().atMost(LIMIT).until(() -> child.info().command().isEmpty());
+        }
+    }
+
+    @Test
+    void theCommandAndItsChildrenEndWhenTheHolderIsKilled() throws Exception {
+        String script = "trap '' TERM; tail -f /dev/null >/dev/null 2>&1 & echo $$ $!; wait";
+        Process holder = lock("killed", plain(), "--", "sh", "-c", script);
+        List<ProcessHandle> tree =
+                Stream.of(holder.inputReader().readLine().split(" ", -1))
+                        .map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow())
+                        .toList();
+        try {
+            holder.destroyForcibly();
+
+            try (RemoteLock _ = client.tryLock("killed", LIMIT).orElseThrow()) {
+                assertThat(tree).allMatch(one -> one.info().command().isEmpty());
+            }
+        } finally {
+            tree.forEach(ProcessHandle::destroyForcibly);
         }
     }
 

@@ -26,12 +26,15 @@ final class LockedProcess {
     ///
     /// @return its exit code
     int run(List<String> command, Map<String, String> environment, CompletableFuture<Void> lost)
-            throws InterruptedException {
-        Process started = start(command, environment, lost);
-        CompletableFuture.anyOf(started.onExit(), lost).join();
-        // also waits for a stop that a signal has begun
-        stop(CompletableFuture.completedFuture(null));
-        return started.waitFor();
+            throws IOException, InterruptedException {
+        try (LockWatchdog watchdog = LockWatchdog.start(grace)) {
+            Process started = start(command, environment, lost);
+            watchdog.watch(started);
+            CompletableFuture.anyOf(started.onExit(), lost).join();
+            // also waits for a stop that a signal has begun
+            stop(CompletableFuture.completedFuture(null));
+            return started.waitFor();
+        }
     }
 
     private synchronized Process start(
@@ -63,15 +66,21 @@ final class LockedProcess {
         stop(lost);
     }
 
-    /// Ends the process and its descendants, if it still runs.
-    ///
-    /// @param hurry begins the time until SIGKILL
     private synchronized void stop(CompletableFuture<Void> hurry) {
         isStopped = true;
-        if (process == null || !process.isAlive()) {
+        if (process != null) {
+            end(process.toHandle(), hurry, grace);
+        }
+    }
+
+    /// Ends a process and its descendants, if it still runs.
+    ///
+    /// @param hurry begins the time until SIGKILL
+    static void end(ProcessHandle root, CompletableFuture<Void> hurry, Duration grace) {
+        if (!root.isAlive()) {
             return;
         }
-        List<ProcessHandle> tree = withDescendants(List.of(process.toHandle()));
+        List<ProcessHandle> tree = withDescendants(List.of(root));
         tree.forEach(ProcessHandle::destroy);
         CompletableFuture<Void> ended =
                 CompletableFuture.allOf(

@@ -41,6 +41,24 @@ public final class JavaCommand {
         return with(List.of("-XX:AOTCacheOutput=" + cache, "-Xlog:aot*=off"), arguments);
     }
 
+    /// Runs another main class of this program, with as little memory as possible.
+    public static List<String> small(Class<?> main, String argument) {
+        return List.of(
+                java(),
+                "-Xmx16m",
+                "-XX:+UseSerialGC",
+                "-Xint",
+                "-XX:-UsePerfData",
+                "-cp",
+                classPath(),
+                main.getName(),
+                argument);
+    }
+
+    private static String java() {
+        return Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    }
+
     /// Whether this Java accepts the cache for this program; tries it in a new process, which is
     /// slow.
     public static boolean isUsable(Path cache) throws IOException {
@@ -59,7 +77,7 @@ public final class JavaCommand {
 
     private static List<String> with(List<String> options, String... arguments) {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(java());
         command.add("--enable-native-access=ALL-UNNAMED");
         String more = System.getProperty(OPTIONS, "");
         command.addAll(memoryOptions(List.of(arguments), more));

@@ -164,8 +164,9 @@ public final class Main implements Runnable {
         line.registerConverter(Duration.class, Main::duration);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpAutoWidth(true);
-        // the arguments of another program are passed on as they are
-        line.setExpandAtFiles(!asked.contains(LockCommand.class));
+        // a key such as @ada names no file, and -hello is not -h with further options
+        line.setExpandAtFiles(false);
+        line.setPosixClusteredShortOptionsAllowed(false);
         line.setExecutionStrategy(Main::execute);
         line.setExecutionExceptionHandler(Main::explain);
         IParameterExceptionHandler usage = line.getParameterExceptionHandler();

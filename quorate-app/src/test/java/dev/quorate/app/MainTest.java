@@ -2,6 +2,11 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import dev.quorate.types.PrintableText;
 import dev.quorate.app.cluster.DevClusterDirectory;
 import dev.quorate.app.cluster.DevOptions;
 import dev.quorate.node.config.SettingKey;
@@ -38,6 +43,45 @@ class MainTest {
     void helpNamesEveryCommand() {
         assertThat(run("--help")).isZero();
         assertThat(out.toString()).contains("dev", "start", "status", "init", "config", "sim");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"entity", "outbox", "locks"})
+    void aKeyThatBeginsWithAnAtSignNamesNoFile(String command) throws Exception {
+        String key = "@" + Files.writeString(directory.resolve("ada"), "bob");
+
+        assertThat(operands(command, key)).containsExactly(key);
+    }
+
+    @Test
+    void aKeyThatBeginsWithADashIsNoClusterOfOptions() {
+        assertThat(run("entity", "counter", "-hello", "--delete")).isEqualTo(2);
+        assertThat(operands("entity", "--delete", "--", "counter", "-hello"))
+                .containsExactly("counter", "-hello");
+    }
+
+    @ParameterizedTest
+    @EnabledOnOs(OS.LINUX)
+    @ValueSource(strings = {"order line", "a'b", "$(id);`id`*", "--drop-all", "@a", "a\u001b\n'\\n", ""})
+    void aPrintedCommandNamesItsOperandsInAShell(String type) throws Exception {
+        String printed = PrintableText.command("outbox", "--retry ID", type, "KEY");
+        Process shell =
+                new ProcessBuilder(
+                                "bash",
+                                "-c",
+                                "quorate() { printf '%s\\0' \"$@\"; }; " + PrintableText.lines(printed))
+                        .start();
+        String words = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(operands(words.substring(0, words.length() - 1).split("\0", -1)))
+                .containsExactly(type, "KEY");
+    }
+
+    private static List<String> operands(String... arguments) {
+        return Main.commandLine(arguments).parseArgs(arguments).subcommand().matchedPositionals()
+                .stream()
+                .flatMap(one -> one.originalStringValues().stream())
+                .toList();
     }
 
     @Test

@@ -209,7 +209,7 @@ public final class Bench implements Callable<Integer> {
 
     /// Runs a command and exits.
     static void run(Callable<Integer> command, String... args) {
-        CommandLine line = new CommandLine(command);
+        CommandLine line = new CommandLine(command).setExpandAtFiles(false);
         line.setExecutionExceptionHandler((failure, parsed, _) -> {
             parsed.getErr().println("quorate bench: " + failure.getMessage());
             return 1;

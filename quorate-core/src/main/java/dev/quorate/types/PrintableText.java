@@ -1,5 +1,7 @@
 package dev.quorate.types;
 
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,7 +30,25 @@ public final class PrintableText {
 
     /// The text as one argument of a POSIX shell, for a command that a user may paste.
     public static String shellWord(String text) {
+        if (IN_LINE.matcher(text).find()) {
+            // the shell turns the escapes back into the characters
+            return "$'" + line(text.replace("\\", "\\\\").replace("'", "\\'")) + "'";
+        }
         return text.matches("[\\w./:@%+=,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
+    /// A command of `quorate` that a user may paste.
+    ///
+    /// @param options as they are typed; may be empty
+    /// @param operands users' text. One that looks like an option follows `--`
+    public static String command(String name, String options, String... operands) {
+        String words =
+                Stream.of(operands).map(PrintableText::shellWord).collect(Collectors.joining(" "));
+        return (Stream.of(operands).anyMatch(one -> one.startsWith("-"))
+                        ? Stream.of("quorate", name, options, "--", words)
+                        : Stream.of("quorate", name, words, options))
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(" "));
     }
 
     private static String escape(Pattern unwanted, String text) {

@@ -66,7 +66,7 @@ public final class LockBench implements Callable<Integer> {
 
     /// Runs the benchmark.
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new LockBench()).execute(arguments));
+        System.exit(new CommandLine(new LockBench()).setExpandAtFiles(false).execute(arguments));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.types.PrintableText;
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.EngineKind;
@@ -185,7 +186,7 @@ public final class InitCommand implements Callable<Integer> {
                         : "Copy each directory over the existing one on its node's machine, and run"
                                 + " there:");
         for (Founders.Founder founder : founders) {
-            out.println("  quorate start --dir " + founder.directory());
+            out.println("  quorate start --dir " + PrintableText.shellWord(founder.directory().toString()));
         }
         if (founders.size() < ReplicationFactor.FAULT_TOLERANT) {
             out.println(

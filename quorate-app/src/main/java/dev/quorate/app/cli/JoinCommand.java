@@ -1,5 +1,6 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.types.PrintableText;
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.app.PrivateFiles;
@@ -153,7 +154,7 @@ public final class JoinCommand implements Callable<Integer> {
             case JSON -> ReportJson.write(new Node(cluster, node, absolute.toString()));
             case TABLE ->
                     "Joined cluster %s as node %d. Start it with:%n  quorate start --dir %s"
-                            .formatted(cluster, node, absolute);
+                            .formatted(cluster, node, PrintableText.shellWord(absolute.toString()));
         };
     }
 

@@ -43,7 +43,7 @@ public final class OutboxCommand implements Callable<Integer> {
             index = "1",
             arity = "0..1",
             paramLabel = "KEY",
-            description = "The key of one sender.")
+            description = "The key of one sender; write -- before one that begins with a dash.")
     private @Nullable String key;
 
     @Option(names = "--failing", description = "Only items that fail, or wait for an operator.")
@@ -200,8 +200,8 @@ public final class OutboxCommand implements Callable<Integer> {
                                 new AdminRequests.TaskClass(name)));
         options.print(
                 done,
-                "Tasks of class %s wait until `quorate outbox --resume %1$s`. Running ones are not interrupted."
-                                .formatted(name)
+                "Tasks of class %s wait until `quorate outbox --resume %s`. Running ones are not interrupted."
+                                .formatted(name, PrintableText.shellWord(name))
                         + "\n");
     }
 
@@ -294,8 +294,8 @@ public final class OutboxCommand implements Callable<Integer> {
         }
         for (String name : outbox.pausedClasses()) {
             text.append(
-                            "Tasks of class %s are paused. Let them run with `quorate outbox --resume %1$s`."
-                                    .formatted(name))
+                            "Tasks of class %s are paused. Let them run with `quorate outbox --resume %s`."
+                                    .formatted(name, PrintableText.shellWord(name)))
                     .append('\n');
         }
         return text.toString();

@@ -1,5 +1,6 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.types.PrintableText;
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.ErrorMessages;
 import dev.quorate.app.RunningNode;
@@ -116,7 +117,7 @@ public final class RecoverCommand implements Callable<Integer> {
         if (System.getProperty("user.name").equals("root") && !owner.equals("root")) {
             throw new CommandFailure(
                     "%s belongs to %s: run this as that user, for example with sudo -u %s."
-                            .formatted(root, owner, owner));
+                            .formatted(root, owner, PrintableText.shellWord(owner)));
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.net.URLConnection;
 import dev.quorate.admin.NodeAdmin;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
@@ -170,11 +171,15 @@ class EntityOperationsIT {
 
     record Now() implements Read<Instant> {}
 
-    private static void awaitProblem(NodeAdmin admin, String... parts) {
+    private static void awaitProblem(Quorate node, NodeAdmin admin, String... parts)
+            throws IOException {
+        String token = Files.readString(node.config().directory().resolve("admin.token")).strip();
         await().atMost(LIMIT)
                 .untilAsserted(() -> {
-                    try (InputStream problems =
-                            URI.create(admin.url() + "/v1/problems").toURL().openStream()) {
+                    URLConnection request =
+                            URI.create(admin.url() + "/v1/problems").toURL().openConnection();
+                    request.setRequestProperty("Authorization", "Bearer " + token);
+                    try (InputStream problems = request.getInputStream()) {
                         assertThat(Bytes.wrap(problems.readAllBytes()).toUtf8()).contains(parts);
                     }
                 });
@@ -217,12 +222,12 @@ class EntityOperationsIT {
 
             assertThatThrownBy(() -> ada.withDeadline(Duration.ofSeconds(4)).ask(new Hang()))
                     .isInstanceOf(RuntimeException.class);
-            awaitProblem(admin, "handler-hung", "Hang of entity job, key ada");
+            awaitProblem(node, admin, "handler-hung", "Hang of entity job, key ada");
             assertThatThrownBy(() -> ada.ask(new Hang())).hasMessageContaining("has not returned");
             release.complete(7L);
             assertThat(ada.ask(new Arm())).isZero();
 
-            awaitProblem(admin, "timers-failing", "key ada", "no mail server");
+            awaitProblem(node, admin, "timers-failing", "key ada", "no mail server");
             assertThat(command(0, node, admin, "entity", "job", "--failed-timers"))
                     .contains("ada: due", "no mail server");
             assertThat(command(0, node, admin, "entity", "job", "ada", "--delete"))
@@ -276,7 +281,7 @@ class EntityOperationsIT {
             node.entity(type, "ada").withDeadline(LIMIT).ask(new Arm());
             EntitySet all = node.entities(type).with(node.queries().within(Duration.ofSeconds(2)));
             assertThatThrownBy(() -> count(all, new Wait())).hasMessageContaining("deadline");
-            awaitProblem(admin, "handler-hung", "Wait of entity job, key ada");
+            awaitProblem(node, admin, "handler-hung", "Wait of entity job, key ada");
             assertThatThrownBy(() -> count(all, new Wait()))
                     .hasMessageContaining("has not returned");
             assertThat(count(node.entities(type), new Now())).isOne();

@@ -145,7 +145,7 @@ class OutboxOperationsIT {
             node.entity(box, "ada").ask(new Send("sleeper", "hang"));
             node.entity(box, "ping").ask(new Send("pong", "echo"));
             node.entity(box, "eve").ask(new Start("hang"));
-            awaitProblem(node, "the oldest is Text from key ada");
+            awaitProblem(node, "the oldest is Text from key ‹ada›");
             awaitProblem(node, "a bug");
             await().atMost(LIMIT)
                     .untilAsserted(() ->
@@ -162,7 +162,7 @@ class OutboxOperationsIT {
             // on the node of the hung task, with its class
             node.entity(box, "{eve}2").ask(new Start("swallow"));
             awaitCount(node, "{eve}2", 1);
-            awaitProblem(node, "the task Job of entity box, key eve");
+            awaitProblem(node, "the task Job of entity box, key ‹eve›");
             try (InputStream metrics = URI.create(admin.url() + "/metrics").toURL().openStream()) {
                 assertThat(Bytes.wrap(metrics.readAllBytes()).toUtf8())
                         .contains(
@@ -347,7 +347,7 @@ class OutboxOperationsIT {
                     .ask(new Flood(EntityLimits.OUTBOX_ITEMS));
             node.entity(type, "other").ask(new Post("after the pause"));
             awaitProblem(node, "quorate outbox --resume Mail");
-            awaitProblem(node, "are full or almost full, at least 1, among them that of key flood");
+            awaitProblem(node, "are full or almost full, at least 1, among them that of key ‹flood›");
             assertThat(
                             command(
                                     0,

@@ -1,5 +1,6 @@
 package dev.quorate.lane;
 
+import dev.quorate.types.RedactableText;
 import dev.quorate.api.GoneBack;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ShardedStateMachine;
@@ -304,7 +305,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                     failure,
                     effect instanceof Restore
                             ? new NodeInput.RestoreFailed(
-                                    effect.group(), UserCode.describe(failure))
+                                    effect.group(), described(failure))
                             : new NodeInput.ApplyFailed(effect.group(), cause(failure)));
         }
     }
@@ -328,8 +329,13 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         return failure instanceof UnknownCommand
                 ? "this build does not support the next command in the log; start the node with a"
                         + " version that does: "
-                        + failure.getMessage()
-                : UserCode.describe(failure);
+                        + RedactableText.mark(String.valueOf(failure.getMessage()))
+                : described(failure);
+    }
+
+    /// The cause reaches the probes, and the machine's exception may quote data.
+    private static String described(Throwable failure) {
+        return RedactableText.mark(UserCode.describe(failure));
     }
 
     // ---- a full disk ---------------------------------------------------------------------------
@@ -688,7 +694,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                                             group,
                                             failure,
                                             new NodeInput.ApplyFailed(
-                                                    group, UserCode.describe(failure)));
+                                                    group, described(failure)));
                         }
                     });
         }

@@ -1,5 +1,7 @@
 package dev.quorate.admin.events;
 
+import dev.quorate.types.RedactableText;
+import java.util.regex.Pattern;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,6 +27,12 @@ public record ClusterEvent(
 
     private static final int TEXT_LENGTH_MAX = 400;
 
+    /// The problems that quote users' data. Events that 0.4.0 has stored lack the markers.
+    private static final Pattern QUOTING =
+            Pattern.compile(
+                    "(outbox-failing|outbox-delayed|timers-failing|handler-hung|application-failed"
+                            + "|values-unfit|index-failed) ");
+
     /// Nodes notice the same change within this time.
     private static final Duration SAME = Duration.ofSeconds(15);
 
@@ -32,7 +40,9 @@ public record ClusterEvent(
         var _ = Instant.parse(time);
         Objects.requireNonNull(kind);
         subject = shortened(subject);
-        sentence = shortened(sentence);
+        boolean isUnmarked =
+                QUOTING.matcher(subject).lookingAt() && !RedactableText.isMarked(sentence);
+        sentence = shortened(isUnmarked ? RedactableText.mark(sentence) : sentence);
         seenBy = List.copyOf(seenBy);
     }
 

@@ -1,5 +1,7 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.types.RedactableText;
+import java.nio.charset.StandardCharsets;
 import dev.quorate.admin.http.AdminRoute.Trait;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.net.InetAddress;
@@ -17,10 +19,13 @@ import org.slf4j.LoggerFactory;
 ///
 /// Health checks and metrics need no credential. Requests from this machine may read, and transfer
 /// leadership, without one. All others need the node's [AdminToken] or a user with the [AdminRole]
-/// for it.
+/// for it. Below the role operator, replies lack the parts that [RedactableText] has marked.
 public final class AdminAccess {
     /// Name of the log of changes.
     public static final String AUDIT = "quorate.audit";
+
+    /// The query parameter that hides users' data from any role.
+    public static final String REDACT = "redact";
 
     private static final Logger LOG = LoggerFactory.getLogger(AUDIT);
 
@@ -83,14 +88,56 @@ public final class AdminAccess {
     /// Runs the route of a request if that is allowed. The request is complete, so a client cannot
     /// keep a revoked right by delaying the body.
     void handle(HttpRules rules, HttpPeer peer, ServerRequest request, ServerResponse response) {
-        String method = request.method();
-        String path = request.path();
-        String shownPath = shownPath(request);
-        boolean isGet = method.equals("GET") || method.equals("HEAD");
-        AdminRoute<?, ?> route = AdminApi.find(isGet ? "GET" : method, path);
-        // without a route: a file of the console, or status 404
-        AdminRole otherwise = isGet ? AdminRole.VIEWER : AdminRole.ADMIN;
-        AdminRole needed = route == null ? otherwise : route.role();
+        AdminRoute<?, ?> route =
+                AdminApi.find(isGet(request) ? "GET" : request.method(), request.path());
+        runIfAllowed(rules, route, peer, request, response);
+        // other routes need an operator, and may return stored values, which must stay as they are
+        if (route != null && (route.role() == AdminRole.VIEWER || route.has(Trait.OPEN_LOCALLY))) {
+            String body = new String(response.body(), StandardCharsets.UTF_8);
+            if (RedactableText.isMarked(body)) {
+                response.send(
+                        showsData(peer, request)
+                                ? RedactableText.showIn(body)
+                                : RedactableText.hideIn(body));
+            }
+        }
+    }
+
+    /// An operator reads keys and error texts in the logs, too.
+    private boolean showsData(HttpPeer peer, ServerRequest request) {
+        String shown = AdminToken.in(request.headers().get("Authorization", ""));
+        boolean hasCredential = !shown.isEmpty() || peer.subject() != null;
+        AdminUsers.User user =
+                token.isSecret(shown) || (hasCredential && users.confirm())
+                        ? user(peer.subject(), shown)
+                        : null;
+        return user != null
+                && user.role().includes(AdminRole.OPERATOR)
+                && request.parameter(REDACT).isEmpty();
+    }
+
+    private static boolean isGet(ServerRequest request) {
+        return request.method().equals("GET") || request.method().equals("HEAD");
+    }
+
+    private static AdminRole neededRole(@Nullable AdminRoute<?, ?> route, ServerRequest request) {
+        if (route == null) {
+            // a file of the console, or status 404
+            return isGet(request) ? AdminRole.VIEWER : AdminRole.ADMIN;
+        }
+        // the reply would confirm a guessed name
+        boolean asksForName =
+                route.equals(AdminApi.LOCKS) && !request.parameter("name").orElse("").isEmpty();
+        return asksForName ? AdminRole.OPERATOR : route.role();
+    }
+
+    private void runIfAllowed(
+            HttpRules rules,
+            @Nullable AdminRoute<?, ?> route,
+            HttpPeer peer,
+            ServerRequest request,
+            ServerResponse response) {
+        AdminRole needed = neededRole(route, request);
         List<Trait> traits = route == null ? List.of() : route.traits();
         boolean isReading = needed == AdminRole.VIEWER;
         // without a credential, other hosts must not cause traffic on the links
@@ -124,9 +171,9 @@ public final class AdminAccess {
         } else {
             rules.handle(request, response);
         }
-        String what = hostAddress(peer.remote()) + ": " + method + " " + shownPath;
+        String what = hostAddress(peer.remote()) + ": " + request.method() + " " + shownPath(request);
         if (user != null || isAllowed) {
-            String body = isGet ? "" : request.body();
+            String body = isGet(request) ? "" : request.body();
             audit.known(
                     user == null ? "local user" : user.name(),
                     what,

@@ -75,13 +75,15 @@ public final class AdminApi {
                     "/v1/status",
                     VIEWER,
                     NodeReport.class,
-                    "State of the node, for people and commands");
+                    "State of the node, for people and commands")
+                    .parameter(AdminAccess.REDACT, "query", "string", "hides users' data from any role");
     public static final AdminRoute<NoFields, ClusterInfo> CLUSTER_INFO =
             get(
                     "/v1/cluster-info",
                     VIEWER,
                     ClusterInfo.class,
-                    "State of the node and its cluster, for programs");
+                    "State of the node and its cluster, for programs")
+                    .parameter(AdminAccess.REDACT, "query", "string", "hides users' data from any role");
     public static final AdminRoute<NoFields, ProblemsDocument> PROBLEMS =
             get(
                     "/v1/problems",
@@ -262,7 +264,7 @@ public final class AdminApi {
                             LocksService.LocksDocument.class,
                             "Holders and waiters of locks and elections, announcements and timed"
                                     + " locks")
-                    .parameter("name", "query", "string", "only this name");
+                    .parameter("name", "query", "string", "only this name; needs the role operator");
 
     public static final AdminRoute<NoFields, HistoryDocument> HISTORY =
             get(

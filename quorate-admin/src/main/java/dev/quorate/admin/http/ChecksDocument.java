@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.types.RedactableText;
 import dev.quorate.check.CheckRecord;
 import dev.quorate.check.Coverage;
 import dev.quorate.check.Mismatch;
@@ -87,7 +88,7 @@ public record ChecksDocument(long index, List<CheckedGroup> groups) {
                 last.hasData(),
                 ids(last.compared()),
                 last.skipped().stream()
-                        .map(one -> new NotCompared(one.node().value(), one.reason()))
+                        .map(one -> new NotCompared(one.node().value(), withMarkedCause(one.reason())))
                         .toList(),
                 record.mismatches().stream().map(ChecksDocument::difference).toList(),
                 repair == null
@@ -95,10 +96,15 @@ public record ChecksDocument(long index, List<CheckedGroup> groups) {
                         : new LastRepair(
                                 repair.source().node().value(),
                                 repair.phase().name().toLowerCase(Locale.ROOT),
-                                repair.failure(),
+                                withMarkedCause(repair.failure()),
                                 new NodeDirectory(Path.of(""))
                                         .replaced(report.group(), repair.id())
                                         .toString()));
+    }
+
+    /// The cause may be an exception of the application.
+    private static String withMarkedCause(String reason) {
+        return reason.contains(": ") ? RedactableText.markAfter(": ", reason) : reason;
     }
 
     private static Difference difference(Mismatch one) {

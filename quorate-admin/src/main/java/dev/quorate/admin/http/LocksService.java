@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.types.RedactableText;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.RegistryKey;
@@ -70,10 +71,40 @@ public final class LocksService implements HttpService {
                         ChangeHandler.send(
                                 response,
                                 HttpResponseStatus.OK,
-                                list(
+                                marked(list(
                                         node.metadata().view(),
                                         WholeState.of(node).nowMicros(),
-                                        request.parameter("name").orElse(""))));
+                                        request.parameter("name").orElse("")))));
+    }
+
+    /// Names and values are chosen by applications, often from their keys.
+    private static LocksDocument marked(LocksDocument all) {
+        return new LocksDocument(
+                all.sessionCount(),
+                all.claimCount(),
+                all.timedLockCount(),
+                all.claims().stream().map(LocksService::marked).toList(),
+                all.timedLocks().stream().map(LocksService::marked).toList());
+    }
+
+    private static ListedClaim marked(ListedClaim one) {
+        return new ListedClaim(
+                one.kind(),
+                RedactableText.mark(one.name()),
+                one.state(),
+                one.token(),
+                one.owner(),
+                RedactableText.mark(one.value()),
+                one.remainingMillis());
+    }
+
+    private static ListedTimedLock marked(ListedTimedLock one) {
+        return new ListedTimedLock(
+                RedactableText.mark(one.name()),
+                one.token(),
+                one.user(),
+                RedactableText.mark(one.holder()),
+                one.remainingMillis());
     }
 
     /// The document for a view.

@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.types.RedactableText;
 import dev.quorate.entity.LogTime;
 import dev.quorate.entity.wire.OutboxFilter;
 import dev.quorate.entity.wire.OutboxHost;
@@ -78,6 +79,20 @@ public final class OutboxService implements HttpService {
                             : LogTime.instant(item.retryMicros()).toString(),
                     item.error());
         }
+
+        /// The id of a queue has the key of its target.
+        private ListedItem marked() {
+            return new ListedItem(
+                    type,
+                    RedactableText.mark(key),
+                    RedactableText.mark(id),
+                    what,
+                    count,
+                    created,
+                    attempts,
+                    retry,
+                    RedactableText.mark(error));
+        }
     }
 
     /// Some items, sorted by their age.
@@ -130,7 +145,7 @@ public final class OutboxService implements HttpService {
                             .toList(),
                     backlog.isEmpty()
                             ? List.of()
-                            : outbox.oldestFailures().stream().map(ListedItem::of).toList(),
+                            : outbox.oldestFailures().stream().map(item -> ListedItem.of(item).marked()).toList(),
                     hasTasks ? outbox.pause() : "",
                     "",
                     outbox.pausedClasses());

@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.types.RedactableText;
 import dev.quorate.node.QueryStatus;
 import dev.quorate.node.Quorate;
 import dev.quorate.types.NodeId;
@@ -46,7 +47,7 @@ public final class QueriesService implements HttpService {
                                         one.name(),
                                         one.age().toMillis(),
                                         one.vshards(),
-                                        one.traceContext()))
+                                        RedactableText.mark(one.traceContext())))
                         .toList(),
                 all.unanswered().stream().map(NodeId::value).toList());
     }

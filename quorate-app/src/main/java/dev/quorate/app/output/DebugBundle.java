@@ -1,5 +1,6 @@
 package dev.quorate.app.output;
 
+import dev.quorate.admin.http.AdminAccess;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
@@ -56,6 +57,8 @@ public final class DebugBundle {
             such a secret are shortened.
 
             """;
+
+    private static final String REDACTED = AdminAccess.REDACT + "=true";
 
     /// For each answer: a process that is stopped accepts connections, and never answers.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -137,8 +140,8 @@ public final class DebugBundle {
             return; // it was named twice
         }
         put(name, "nodes.json", () -> ReportJson.write(known));
-        put(name, "status.json", () -> client.text(endpoint, AdminApi.STATUS));
-        put(name, "cluster-info.json", () -> client.text(endpoint, AdminApi.CLUSTER_INFO));
+        put(name, "status.json", () -> client.text(endpoint, AdminApi.STATUS.query(REDACTED)));
+        put(name, "cluster-info.json", () -> client.text(endpoint, AdminApi.CLUSTER_INFO.query(REDACTED)));
         put(name, "groups.json", () -> client.text(endpoint, AdminApi.GROUPS));
         put(name, "vshards.json", () -> client.text(endpoint, AdminApi.VSHARDS));
         put(name, "decisions.json", () -> client.text(endpoint, AdminApi.DECISIONS));

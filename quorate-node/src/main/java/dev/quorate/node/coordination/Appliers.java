@@ -1,5 +1,6 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.types.RedactableText;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.feed.ApplierCursor;
@@ -194,7 +195,7 @@ public final class Appliers {
                 if (isOpen(this)) {
                     failure =
                             "%s failed after entry %d and gets no more entries until it is registered again: %s"
-                                    .formatted(name, cursor.position(), UserCode.describe(thrown));
+                                    .formatted(name, cursor.position(), RedactableText.mark(UserCode.describe(thrown)));
                     LOG.error("Applier stopped: {}", failure);
                     switch (thrown) {
                         case RuntimeException unchecked -> throw unchecked;

@@ -1,5 +1,7 @@
 package dev.quorate.node.health;
 
+import dev.quorate.types.RedactableText;
+import java.util.stream.Stream;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.types.NodeId;
@@ -52,5 +54,11 @@ record Evidence(MetadataView metadata, List<HealthReport> reports, Instant now) 
     static String names(Collection<?> all) {
         return all.stream().limit(NAMED_MAX).map(String::valueOf).collect(Collectors.joining(", "))
                 + (all.size() > NAMED_MAX ? " and " + (all.size() - NAMED_MAX) + " more" : "");
+    }
+
+    /// Joins texts such as `table order, key 17 (…)`, and marks all from the key on.
+    static String withMarkedKeys(Stream<String> texts) {
+        return texts.map(one -> RedactableText.markAfter(", key ", one))
+                .collect(Collectors.joining("; "));
     }
 }

@@ -1,5 +1,7 @@
 package dev.quorate.node.health;
 
+import dev.quorate.types.PrintableText;
+import dev.quorate.types.RedactableText;
 import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
@@ -63,16 +65,18 @@ final class HandlerProblems {
                                 timers.count(),
                                 timers.latest().isEmpty()
                                         ? ""
-                                        : "; the latest for " + timers.latest()),
-                "They are retried at least every five minutes. `quorate entity %s --failed-timers` lists them. Correct the program, or remove an entity with `quorate entity %1$s KEY --delete`."
-                        .formatted(timers.type()));
+                                        : "; the latest for " + RedactableText.mark(timers.latest())),
+                "They are retried at least every five minutes. `%s` lists them. Correct the program, or remove an entity with `%s`."
+                        .formatted(
+                                PrintableText.command("entity", "--failed-timers", timers.type()),
+                                PrintableText.command("entity", "--delete", timers.type(), "KEY")));
     }
 
     private static Problem hung(NodeId node, List<String> calls) {
         return Problem.Kind.HANDLER_HUNG.warning(
                 node,
                 "Handlers on node %d have not returned: %s."
-                        .formatted(node.value(), String.join("; ", calls)),
+                        .formatted(node.value(), Evidence.withMarkedKeys(calls.stream())),
                 "Their calls have failed, and the node refuses the same message to these keys."
                         + " Correct the handler, and restart the node to end its threads.");
     }

@@ -1,5 +1,6 @@
 package dev.quorate.node.health;
 
+import dev.quorate.types.RedactableText;
 import dev.quorate.boundary.DamagedData;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.ServiceAlerts;
@@ -179,7 +180,7 @@ final class NodeProblems {
                             : Kind.APPLICATION_FAILED.warning(
                                     report.id(),
                                     "The application's code has failed on node %d. %s."
-                                            .formatted(report.node(), failure),
+                                            .formatted(report.node(), RedactableText.markAfter(": ", failure)),
                                     "Correct the program; the node's log has the stack trace."));
         }
     }

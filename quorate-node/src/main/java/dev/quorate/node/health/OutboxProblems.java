@@ -1,5 +1,6 @@
 package dev.quorate.node.health;
 
+import dev.quorate.types.RedactableText;
 import dev.quorate.entity.LogTime;
 import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.entity.wire.OutboxItem;
@@ -59,7 +60,7 @@ final class OutboxProblems {
                     Problem.Kind.TASKS_PAUSED.warning(
                             name,
                             "An operator has paused the tasks of class %s.".formatted(name),
-                            "Let them run with `quorate outbox --resume %s`.".formatted(name)));
+                            "Let them run with `quorate outbox --resume %s`.".formatted(PrintableText.shellWord(name))));
         }
         if (hasTasks && !pause.isEmpty()) {
             all.add(
@@ -94,19 +95,22 @@ final class OutboxProblems {
                                 printable(oldest.key()),
                                 LogTime.instant(oldest.createdMicros())
                                         .truncatedTo(ChronoUnit.SECONDS),
-                                PrintableText.line(oldest.error())),
+                                RedactableText.mark(PrintableText.line(oldest.error()))),
                 (oldest.retryMicros() == Long.MAX_VALUE
                                 ? "It waits for an operator."
                                 : "Its next attempt is at "
                                         + LogTime.instant(oldest.retryMicros())
                                                 .truncatedTo(ChronoUnit.SECONDS)
                                         + ".")
-                        + " `quorate outbox %s --failing` lists them. `quorate outbox %1$s KEY --retry ID` tries one now, and `quorate outbox %1$s KEY --drop ID` removes it. The options --retry-all and --drop-all change many."
-                                .formatted(oldest.type()));
+                        + " `%s` lists them. `%s` tries one now, and `%s` removes it. The options --retry-all and --drop-all change many."
+                                .formatted(
+                                        PrintableText.command("outbox", "--failing", oldest.type()),
+                                        PrintableText.command("outbox", "--retry ID", oldest.type(), "KEY"),
+                                        PrintableText.command("outbox", "--drop ID", oldest.type(), "KEY")));
     }
 
     private static String printable(String key) {
-        return PrintableText.line(key.substring(0, Math.min(KEY_LENGTH_MAX, key.length())));
+        return RedactableText.mark(PrintableText.line(key.substring(0, Math.min(KEY_LENGTH_MAX, key.length()))));
     }
 
     private static Problem full(OutboxReport.Full outboxes) {
@@ -114,15 +118,17 @@ final class OutboxProblems {
                 outboxes.type() + " (full)",
                 "Outboxes of entity %s are full or almost full, at least %d, among them that of key %s. A full one rejects each write that sends a message or starts a task."
                         .formatted(outboxes.type(), outboxes.count(), printable(outboxes.key())),
-                "`quorate outbox %s KEY` lists the items. Correct what fails or is paused; `quorate outbox %1$s --aside --drop-all` removes the items that are kept aside."
-                        .formatted(outboxes.type()));
+                "`%s` lists the items. Correct what fails or is paused; `%s` removes the items that are kept aside."
+                        .formatted(
+                                PrintableText.command("outbox", "", outboxes.type(), "KEY"),
+                                PrintableText.command("outbox", "--aside --drop-all", outboxes.type())));
     }
 
     private static Problem delayed(NodeId node, OutboxReport report, boolean isCompact) {
         return Problem.Kind.OUTBOX_DELAYED.warning(
                 node,
                 "Node %d is more than %d seconds behind with %s."
-                        .formatted(node.value(), DELAY_MICROS_MAX / 1_000_000, report.delayed()),
+                        .formatted(node.value(), DELAY_MICROS_MAX / 1_000_000, RedactableText.markAfter(", key ", report.delayed())),
                 "`quorate outbox` shows the backlog. Register the same tasks on every node,"
                         + " correct those that hang, and raise the concurrency of slow ones."
                         + (isCompact

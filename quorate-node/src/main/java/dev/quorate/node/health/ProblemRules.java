@@ -1,5 +1,6 @@
 package dev.quorate.node.health;
 
+import dev.quorate.types.RedactableText;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
@@ -62,7 +63,7 @@ public final class ProblemRules {
                                                         .formatted(
                                                                 Evidence.names(closed.toList()),
                                                                 report.id(),
-                                                                oldest.cause()),
+                                                                RedactableText.mark(oldest.cause())),
                                                 "Solve the other problems first. Then see `quorate"
                                                         + " groups` for moves and `quorate"
                                                         + " transactions` for locks.")

@@ -1,5 +1,7 @@
 package dev.quorate.node.health;
 
+import dev.quorate.types.RedactableText;
+import java.util.stream.Collectors;
 import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.entity.wire.TableReport;
 import java.util.ArrayList;
@@ -51,7 +53,7 @@ final class TableProblems {
                                 "Indexes on node %d have failed: %s."
                                         .formatted(
                                                 report.id().value(),
-                                                String.join("; ", own.failures())),
+                                                own.failures().stream().map(one -> RedactableText.markAfter(": ", one)).collect(Collectors.joining("; "))),
                                 "No data is lost, and the node repairs them from its entities. If"
                                         + " this lasts, check its disk."));
             }
@@ -61,7 +63,7 @@ final class TableProblems {
                     Problem.Kind.VALUES_UNFIT.warning(
                             "cluster",
                             "Stored values do not fit their columns, so filters read them as null, and aggregates fail: %s."
-                                    .formatted(String.join("; ", unfit.stream().limit(5).toList())),
+                                    .formatted(Evidence.withMarkedKeys(unfit.stream().limit(5))),
                             "Write or delete these entities, or declare columns that fit their"
                                     + " values."));
         }

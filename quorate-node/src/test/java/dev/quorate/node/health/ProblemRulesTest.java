@@ -254,7 +254,7 @@ class ProblemRulesTest {
     void stalledLeaderExplainsTheRefusalsOfItsVShards() {
         first.refusals = List.of(new HealthReport.Refusal(0, 6_000, "it is late"));
         assertThat(only(Kind.VSHARDS_UNSERVED).sentence())
-                .isEqualTo("Requests for v0 keep failing on n1: it is late.");
+                .isEqualTo("Requests for v0 keep failing on n1: ‹it is late›.");
 
         second.replicas =
                 List.of(

@@ -6,11 +6,17 @@ const OVERLAP_SECONDS = 20;
 
 const history = {cluster: [], nodes: new Map(), unanswered: [], stepSeconds: 5};
 
+// the last token that was entered and accepted; with it, all pages show keys and error texts
+let accepted = '';
+
 /** @param token instead of the browser's credential */
-async function read(path, token) {
+async function read(path, token = accepted) {
   const headers = {'X-Requested-With': 'console', ...(token && {Authorization: `Bearer ${token}`})};
   const answer = await fetch(path, {cache: 'no-store', headers, signal: AbortSignal.timeout(15_000)});
-  if (!answer.ok) {
+  if (answer.ok) {
+    accepted = token || accepted;
+  } else {
+    accepted = answer.status === 401 && token === accepted ? '' : accepted;
     const reason = await answer.json().then(body => body.error, () => null);
     throw Object.assign(new Error(reason ?? `${path} has status ${answer.status}`), {status: answer.status});
   }

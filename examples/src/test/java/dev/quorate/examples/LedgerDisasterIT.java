@@ -91,7 +91,17 @@ class LedgerDisasterIT {
                         classesOfExamples(),
                         "--revoke-users",
                         "none");
-        assertThat(quorate(0, "recover", "--dir", survivor, "--apply", "--lost", "2,3", "--revoke-users", "none"))
+        assertThat(
+                        quorate(
+                                0,
+                                "recover",
+                                "--dir",
+                                survivor,
+                                "--apply",
+                                "--lost",
+                                "2,3",
+                                "--revoke-users",
+                                "none"))
                 .startsWith(plan.substring(0, plan.indexOf("Nothing was changed")));
         ExampleProcess.startAll(List.of(first));
         assertHasBooksAndDefinitions(first, token);

@@ -347,7 +347,8 @@ class OutboxOperationsIT {
                     .ask(new Flood(EntityLimits.OUTBOX_ITEMS));
             node.entity(type, "other").ask(new Post("after the pause"));
             awaitProblem(node, "quorate outbox --resume Mail");
-            awaitProblem(node, "are full or almost full, at least 1, among them that of key ‹flood›");
+            awaitProblem(
+                    node, "are full or almost full, at least 1, among them that of key ‹flood›");
             assertThat(
                             command(
                                     0,

@@ -2,14 +2,10 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import dev.quorate.types.PrintableText;
 import dev.quorate.app.cluster.DevClusterDirectory;
 import dev.quorate.app.cluster.DevOptions;
 import dev.quorate.node.config.SettingKey;
+import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -22,7 +18,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /// Commands without a running cluster.
@@ -62,14 +62,16 @@ class MainTest {
 
     @ParameterizedTest
     @EnabledOnOs(OS.LINUX)
-    @ValueSource(strings = {"order line", "a'b", "$(id);`id`*", "--drop-all", "@a", "a\u001b\n'\\n", ""})
+    @ValueSource(
+            strings = {"order line", "a'b", "$(id);`id`*", "--drop-all", "@a", "a\u001b\n'\\n", ""})
     void aPrintedCommandNamesItsOperandsInAShell(String type) throws Exception {
         String printed = PrintableText.command("outbox", "--retry ID", type, "KEY");
         Process shell =
                 new ProcessBuilder(
                                 "bash",
                                 "-c",
-                                "quorate() { printf '%s\\0' \"$@\"; }; " + PrintableText.lines(printed))
+                                "quorate() { printf '%s\\0' \"$@\"; }; "
+                                        + PrintableText.lines(printed))
                         .start();
         String words = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
@@ -78,7 +80,10 @@ class MainTest {
     }
 
     private static List<String> operands(String... arguments) {
-        return Main.commandLine(arguments).parseArgs(arguments).subcommand().matchedPositionals()
+        return Main.commandLine(arguments)
+                .parseArgs(arguments)
+                .subcommand()
+                .matchedPositionals()
                 .stream()
                 .flatMap(one -> one.originalStringValues().stream())
                 .toList();

@@ -171,7 +171,14 @@ class RecoveryIT {
             Process killed =
                     new ProcessBuilder(
                                     JavaCommand.of(
-                                            "recover", "--dir", dir, "--apply", "--lost", "1,2", "--revoke-users", "none"))
+                                            "recover",
+                                            "--dir",
+                                            dir,
+                                            "--apply",
+                                            "--lost",
+                                            "1,2",
+                                            "--revoke-users",
+                                            "none"))
                             .inheritIO()
                             .start();
             if (killed.waitFor(millis, TimeUnit.MILLISECONDS)) {

@@ -3,7 +3,6 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.nio.file.Files;
 import dev.quorate.admin.NodeAdmin;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
@@ -25,6 +24,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,8 +65,12 @@ class ViewerSecrecyTest {
                     .onWrite(Fail.class, (_, _) -> fail())
                     .onTimer(_ -> fail());
 
-    private static <T> T fail() {
-        throw new IllegalStateException("POST /in?token=" + SECRET);
+    private static Void fail() {
+        throw failure();
+    }
+
+    private static IllegalStateException failure() {
+        return new IllegalStateException("POST /in?token=" + SECRET);
     }
 
     @Test
@@ -74,14 +78,19 @@ class ViewerSecrecyTest {
         try (Quorate node = Quorate.startSingle(directory, Entities.of(line));
                 NodeAdmin admin = admin(node);
                 var _ = node.coordination().announce("name-" + SECRET, "value-" + SECRET)) {
-            node.register(Tasks.of().on(Hook.class, (_, _) -> fail()));
+            node.register(Tasks.of().on(Hook.class, (_, _) -> {
+ throw failure();
+}));
             node.entity(line, KEY).ask(new Begin());
             String viewer = addUser(admin, AdminRole.VIEWER);
             String operator = addUser(admin, AdminRole.OPERATOR);
             await().atMost(LIMIT)
                     .untilAsserted(() ->
                             assertThat(get(admin, "/v1/events", operator).body())
-                                    .contains("outbox-failing", "timers-failing", "application-failed"));
+                                    .contains(
+                                            "outbox-failing",
+                                            "timers-failing",
+                                            "application-failed"));
 
             for (String path : pathsOfViewers()) {
                 for (String token : List.of(viewer, "", "wrong")) {
@@ -94,7 +103,10 @@ class ViewerSecrecyTest {
                     .contains("`quorate outbox 'order line' --failing`")
                     .contains("`quorate entity 'order line' KEY --delete`");
             for (String path : List.of("/v1/outbox", "/v1/problems", "/v1/events", "/v1/locks")) {
-                for (String token : List.of(operator, Files.readString(directory.resolve("admin.token")).strip())) {
+                for (String token :
+                        List.of(
+                                operator,
+                                Files.readString(directory.resolve("admin.token")).strip())) {
                     assertThat(get(admin, path, token).body()).contains(SECRET).doesNotContain("‹");
                 }
             }

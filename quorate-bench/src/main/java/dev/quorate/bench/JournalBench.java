@@ -75,7 +75,8 @@ public final class JournalBench implements Callable<Integer> {
 
     /// Runs the benchmark and exits.
     public static void main(String[] args) {
-        Runtime.getRuntime().exit(new CommandLine(new JournalBench()).setExpandAtFiles(false).execute(args));
+        Runtime.getRuntime()
+                .exit(new CommandLine(new JournalBench()).setExpandAtFiles(false).execute(args));
     }
 
     @Override

@@ -1,10 +1,10 @@
 package dev.quorate.bench;
 
-import dev.quorate.node.config.SettingKey;
-import java.io.BufferedReader;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.JavaCommand;
+import dev.quorate.node.config.SettingKey;
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -46,7 +46,9 @@ record QuorateBuild(String system, Path script) {
     /// Whether it has the setting `redis.protected-mode`: a node refuses one that it lacks.
     boolean hasProtectedMode(Path node) throws IOException {
         Process listing =
-                new ProcessBuilder(command("config", "explain", "--dir", node.toString())).redirectErrorStream(true).start();
+                new ProcessBuilder(command("config", "explain", "--dir", node.toString()))
+                        .redirectErrorStream(true)
+                        .start();
         try (BufferedReader lines = listing.inputReader()) {
             return lines.readAllAsString().contains(SettingKey.REDIS_PROTECTED_MODE.key());
         }

@@ -1,6 +1,5 @@
 package dev.quorate.lane;
 
-import dev.quorate.types.RedactableText;
 import dev.quorate.api.GoneBack;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ShardedStateMachine;
@@ -27,6 +26,7 @@ import dev.quorate.read.HeldViews;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.Moment;
+import dev.quorate.types.RedactableText;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -304,8 +304,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                     effect.group(),
                     failure,
                     effect instanceof Restore
-                            ? new NodeInput.RestoreFailed(
-                                    effect.group(), described(failure))
+                            ? new NodeInput.RestoreFailed(effect.group(), described(failure))
                             : new NodeInput.ApplyFailed(effect.group(), cause(failure)));
         }
     }
@@ -693,8 +692,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
                                     fail(
                                             group,
                                             failure,
-                                            new NodeInput.ApplyFailed(
-                                                    group, described(failure)));
+                                            new NodeInput.ApplyFailed(group, described(failure)));
                         }
                     });
         }

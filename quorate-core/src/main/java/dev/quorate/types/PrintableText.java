@@ -1,9 +1,9 @@
 package dev.quorate.types;
 
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Escapes the characters with which a text could control a terminal or forge a line of a log:
 /// control characters, line separators, and overrides of the writing direction. The escapes are

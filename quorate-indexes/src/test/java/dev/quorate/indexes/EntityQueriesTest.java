@@ -388,7 +388,7 @@ class EntityQueriesTest {
         Found found = find(column("name").isNull());
         assertThat(found.keys()).containsExactly("big");
         assertThat(found.receipt().scans()).anyMatch(scan -> scan.unfit().contains("key big"));
-        awaitProblem(Problem.Kind.VALUES_UNFIT, "key big");
+        awaitProblem(Problem.Kind.VALUES_UNFIT, "key ‹big");
         awaitLookup("n1", "small");
         write(Map.of("big", new Replace(item(unfit.name(), "still long"))));
     }

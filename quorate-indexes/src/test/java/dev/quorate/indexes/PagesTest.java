@@ -381,7 +381,7 @@ class PagesTest {
             assertThat(scans).anyMatch(scan -> scan.unfit().contains("key odd"));
             await().until(() ->
                     tickets.problems().stream()
-                            .anyMatch(one -> one.sentence().contains("key odd")));
+                            .anyMatch(one -> one.sentence().contains("key ‹odd")));
             tickets.write("odd", Ticket.of("", ""));
             scans.clear();
             assertThat(dear.list(tickets.all().onReceipt(receipt -> scans.addAll(receipt.scans()))))

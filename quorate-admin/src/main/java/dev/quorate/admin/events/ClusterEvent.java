@@ -1,7 +1,6 @@
 package dev.quorate.admin.events;
 
 import dev.quorate.types.RedactableText;
-import java.util.regex.Pattern;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Something that has happened in the cluster.

@@ -1,12 +1,12 @@
 package dev.quorate.admin.http;
 
-import dev.quorate.types.RedactableText;
-import java.nio.charset.StandardCharsets;
 import dev.quorate.admin.http.AdminRoute.Trait;
+import dev.quorate.types.RedactableText;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.security.Principal;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -171,7 +171,8 @@ public final class AdminAccess {
         } else {
             rules.handle(request, response);
         }
-        String what = hostAddress(peer.remote()) + ": " + request.method() + " " + shownPath(request);
+        String what =
+                hostAddress(peer.remote()) + ": " + request.method() + " " + shownPath(request);
         if (user != null || isAllowed) {
             String body = isGet(request) ? "" : request.body();
             audit.known(

@@ -72,18 +72,26 @@ public final class AdminApi {
             get("/openapi.json", VIEWER, String.class, "This document");
     public static final AdminRoute<NoFields, NodeReport> STATUS =
             get(
-                    "/v1/status",
-                    VIEWER,
-                    NodeReport.class,
-                    "State of the node, for people and commands")
-                    .parameter(AdminAccess.REDACT, "query", "string", "hides users' data from any role");
+                            "/v1/status",
+                            VIEWER,
+                            NodeReport.class,
+                            "State of the node, for people and commands")
+                    .parameter(
+                            AdminAccess.REDACT,
+                            "query",
+                            "string",
+                            "hides users' data from any role");
     public static final AdminRoute<NoFields, ClusterInfo> CLUSTER_INFO =
             get(
-                    "/v1/cluster-info",
-                    VIEWER,
-                    ClusterInfo.class,
-                    "State of the node and its cluster, for programs")
-                    .parameter(AdminAccess.REDACT, "query", "string", "hides users' data from any role");
+                            "/v1/cluster-info",
+                            VIEWER,
+                            ClusterInfo.class,
+                            "State of the node and its cluster, for programs")
+                    .parameter(
+                            AdminAccess.REDACT,
+                            "query",
+                            "string",
+                            "hides users' data from any role");
     public static final AdminRoute<NoFields, ProblemsDocument> PROBLEMS =
             get(
                     "/v1/problems",
@@ -264,7 +272,8 @@ public final class AdminApi {
                             LocksService.LocksDocument.class,
                             "Holders and waiters of locks and elections, announcements and timed"
                                     + " locks")
-                    .parameter("name", "query", "string", "only this name; needs the role operator");
+                    .parameter(
+                            "name", "query", "string", "only this name; needs the role operator");
 
     public static final AdminRoute<NoFields, HistoryDocument> HISTORY =
             get(

@@ -1,6 +1,5 @@
 package dev.quorate.admin.http;
 
-import dev.quorate.types.RedactableText;
 import dev.quorate.check.CheckRecord;
 import dev.quorate.check.Coverage;
 import dev.quorate.check.Mismatch;
@@ -10,6 +9,7 @@ import dev.quorate.node.coordination.ReplicaChecks;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.RedactableText;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
@@ -88,7 +88,8 @@ public record ChecksDocument(long index, List<CheckedGroup> groups) {
                 last.hasData(),
                 ids(last.compared()),
                 last.skipped().stream()
-                        .map(one -> new NotCompared(one.node().value(), withMarkedCause(one.reason())))
+                        .map(one ->
+                                new NotCompared(one.node().value(), withMarkedCause(one.reason())))
                         .toList(),
                 record.mismatches().stream().map(ChecksDocument::difference).toList(),
                 repair == null

@@ -1,6 +1,5 @@
 package dev.quorate.admin.http;
 
-import dev.quorate.types.RedactableText;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.RegistryKey;
@@ -8,6 +7,7 @@ import dev.quorate.metadata.RegistryTable;
 import dev.quorate.metadata.TimedHold;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.WholeState;
+import dev.quorate.types.RedactableText;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,10 +71,11 @@ public final class LocksService implements HttpService {
                         ChangeHandler.send(
                                 response,
                                 HttpResponseStatus.OK,
-                                marked(list(
-                                        node.metadata().view(),
-                                        WholeState.of(node).nowMicros(),
-                                        request.parameter("name").orElse("")))));
+                                marked(
+                                        list(
+                                                node.metadata().view(),
+                                                WholeState.of(node).nowMicros(),
+                                                request.parameter("name").orElse("")))));
     }
 
     /// Names and values are chosen by applications, often from their keys.

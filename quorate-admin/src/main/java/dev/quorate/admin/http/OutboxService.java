@@ -1,6 +1,5 @@
 package dev.quorate.admin.http;
 
-import dev.quorate.types.RedactableText;
 import dev.quorate.entity.LogTime;
 import dev.quorate.entity.wire.OutboxFilter;
 import dev.quorate.entity.wire.OutboxHost;
@@ -8,6 +7,7 @@ import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
+import dev.quorate.types.RedactableText;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.util.List;
@@ -145,7 +145,9 @@ public final class OutboxService implements HttpService {
                             .toList(),
                     backlog.isEmpty()
                             ? List.of()
-                            : outbox.oldestFailures().stream().map(item -> ListedItem.of(item).marked()).toList(),
+                            : outbox.oldestFailures().stream()
+                                    .map(item -> ListedItem.of(item).marked())
+                                    .toList(),
                     hasTasks ? outbox.pause() : "",
                     "",
                     outbox.pausedClasses());

@@ -1,9 +1,9 @@
 package dev.quorate.admin.http;
 
-import dev.quorate.types.RedactableText;
 import dev.quorate.node.QueryStatus;
 import dev.quorate.node.Quorate;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.RedactableText;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;

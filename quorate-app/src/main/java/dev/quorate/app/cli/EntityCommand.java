@@ -40,7 +40,11 @@ public final class EntityCommand implements Callable<Integer> {
             description = "The name of the entity's type.")
     private @Nullable String type;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "Its key; write -- before one that begins with a dash.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "KEY",
+            description = "Its key; write -- before one that begins with a dash.")
     private @Nullable String key;
 
     @Option(

@@ -1,6 +1,5 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.types.PrintableText;
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.EngineKind;
@@ -9,6 +8,7 @@ import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.placement.ReplicationFactor;
 import dev.quorate.types.ClusterId;
+import dev.quorate.types.PrintableText;
 import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -186,7 +186,9 @@ public final class InitCommand implements Callable<Integer> {
                         : "Copy each directory over the existing one on its node's machine, and run"
                                 + " there:");
         for (Founders.Founder founder : founders) {
-            out.println("  quorate start --dir " + PrintableText.shellWord(founder.directory().toString()));
+            out.println(
+                    "  quorate start --dir "
+                            + PrintableText.shellWord(founder.directory().toString()));
         }
         if (founders.size() < ReplicationFactor.FAULT_TOLERANT) {
             out.println(

@@ -1,6 +1,5 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.types.PrintableText;
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.app.PrivateFiles;
@@ -13,6 +12,7 @@ import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.transport.EnrolmentRefused;
 import dev.quorate.transport.JoinToken;
+import dev.quorate.types.PrintableText;
 import dev.quorate.types.SecretText;
 import dev.quorate.types.UserText;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.types.PrintableText;
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.ErrorMessages;
 import dev.quorate.app.RunningNode;
@@ -16,6 +15,7 @@ import dev.quorate.node.recovery.ClusterRecovery;
 import dev.quorate.node.recovery.StoppedMachines;
 import dev.quorate.storage.Disk.StorageFailure;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

@@ -28,8 +28,8 @@ final class UserRevocation {
             paramLabel = "NAMES",
             description =
                     "Users to remove before any node starts, such as admin:amy,redis:app, or all or"
-                            + " none. redis:default gets a new password instead. Required if group 0"
-                            + " may lack entries, unless a terminal can ask.")
+                        + " none. redis:default gets a new password instead. Required if group 0"
+                        + " may lack entries, unless a terminal can ask.")
     private List<String> given = new ArrayList<>();
 
     /// A recovery with its revocations.
@@ -75,7 +75,8 @@ final class UserRevocation {
 
     /// Adds the users of the option to a recovery, or else those that the operator enters.
     ///
-    /// @throws CommandFailure if neither decides, or that would leave no way to manage the Redis users
+    /// @throws CommandFailure if neither decides, or that would leave no way to manage the Redis
+    ///   users
     Decided decide(ClusterRecovery recovery, boolean mayLackMetadata, Confirmation confirmation) {
         if (recovery.isBegun()) {
             return continued(
@@ -85,9 +86,10 @@ final class UserRevocation {
         List<String> answers = given;
         if (isMissing(mayLackMetadata)) {
             answers =
-                    List.of(confirmation
-                            .ask("Users to revoke (names as listed above, all or none):")
-                            .orElseThrow(() -> new CommandFailure(UNDECIDED)));
+                    List.of(
+                            confirmation
+                                    .ask("Users to revoke (names as listed above, all or none):")
+                                    .orElseThrow(() -> new CommandFailure(UNDECIDED)));
         }
         NavigableSet<String> names = names(users, answers);
         if (answers.isEmpty()) {
@@ -97,8 +99,7 @@ final class UserRevocation {
         new SecureRandom().nextBytes(random);
         String password = HexFormat.of().formatHex(random);
         return new Decided(
-                revoking(recovery, names, password),
-                lines(names, "the password " + password));
+                revoking(recovery, names, password), lines(names, "the password " + password));
     }
 
     private static ClusterRecovery revoking(
@@ -123,8 +124,7 @@ final class UserRevocation {
                             + " clients can reach the nodes.");
         }
         return new Decided(
-                recovery,
-                lines(revoked, "the password that the interrupted run has printed."));
+                recovery, lines(revoked, "the password that the interrupted run has printed."));
     }
 
     private static List<String> lines(NavigableSet<String> names, String password) {

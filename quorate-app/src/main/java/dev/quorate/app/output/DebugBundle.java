@@ -141,7 +141,10 @@ public final class DebugBundle {
         }
         put(name, "nodes.json", () -> ReportJson.write(known));
         put(name, "status.json", () -> client.text(endpoint, AdminApi.STATUS.query(REDACTED)));
-        put(name, "cluster-info.json", () -> client.text(endpoint, AdminApi.CLUSTER_INFO.query(REDACTED)));
+        put(
+                name,
+                "cluster-info.json",
+                () -> client.text(endpoint, AdminApi.CLUSTER_INFO.query(REDACTED)));
         put(name, "groups.json", () -> client.text(endpoint, AdminApi.GROUPS));
         put(name, "vshards.json", () -> client.text(endpoint, AdminApi.VSHARDS));
         put(name, "decisions.json", () -> client.text(endpoint, AdminApi.DECISIONS));

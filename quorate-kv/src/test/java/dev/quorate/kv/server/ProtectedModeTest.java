@@ -61,7 +61,8 @@ class ProtectedModeTest {
     private final ListenerOptions options = options(ListenerRole.PLAIN);
 
     private ListenerOptions options(ListenerRole role) {
-        return ListenerOptions.of(new ListenerOptions.Listener(role, "0.0.0.0", 1)).withUsers(users);
+        return ListenerOptions.of(new ListenerOptions.Listener(role, "0.0.0.0", 1))
+                .withUsers(users);
     }
 
     private ClientInitializer store(ListenerOptions chosen) {
@@ -98,10 +99,7 @@ class ProtectedModeTest {
     }
 
     private void setDefault(String password) {
-        stored.save(
-                "default",
-                "on ~* &* +@all #"
-                        + Credentials.hashOf(Bytes.utf8(password)));
+        stored.save("default", "on ~* &* +@all #" + Credentials.hashOf(Bytes.utf8(password)));
     }
 
     @ParameterizedTest
@@ -127,7 +125,13 @@ class ProtectedModeTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"PING", "RESET", "AUTH default any", "HELLO 3 AUTH default x", "Q.TAG 1 Q.INFO"})
+            strings = {
+                "PING",
+                "RESET",
+                "AUTH default any",
+                "HELLO 3 AUTH default x",
+                "Q.TAG 1 Q.INFO"
+            })
     void noFirstCommandGetsPastIt(String command) {
         assertThat(call(connect(store(options), OTHER, OWN), command)).startsWith("-DENIED ");
     }

@@ -1,6 +1,5 @@
 package dev.quorate.listener.client;
 
-import dev.quorate.listener.request.AccessRules;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.remote.RemoteCalls;

@@ -99,8 +99,8 @@ public final class Users {
                 });
     }
 
-    /// Whether any user was defined. If not, connected clients have no rights that a
-    /// confirmation could protect.
+    /// Whether any user was defined. If not, connected clients have no rights that a confirmation
+    /// could protect.
     boolean areDefined() {
         return !stored.isEmpty();
     }
@@ -170,7 +170,8 @@ public final class Users {
     ///
     /// @return the rules that accept it
     /// @throws RefusedException if it is wrong, or there is no such user
-    AccessRules logIn(String name, Bytes password, ConnectionContext client) throws RefusedException {
+    AccessRules logIn(String name, Bytes password, ConnectionContext client)
+            throws RefusedException {
         AccessRules rules = users.get(name);
         if (rules == null || !rules.accepts(password)) {
             log.add(new RefusedException.Denial(Reason.AUTH, "AUTH"), name, client);

@@ -87,7 +87,8 @@ final class AclCommands {
         };
     }
 
-    private Reply setUser(ConnectionContext session, String name, List<String> rules) throws RefusedException {
+    private Reply setUser(ConnectionContext session, String name, List<String> rules)
+            throws RefusedException {
         session.changeUser(name, rules);
         clients.enforceUsers();
         return Reply.OK;

@@ -5,7 +5,6 @@ import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.client.LiveCounters;
 import dev.quorate.listener.client.TlsFiles;
-import dev.quorate.listener.client.Users;
 import dev.quorate.listener.handler.RequestDispatcher;
 import dev.quorate.listener.resp.Protocol;
 import dev.quorate.listener.resp.Reply;
@@ -19,10 +18,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Sets up the pipeline of an accepted client connection, or refuses the client if there are too
 /// many.

@@ -1,6 +1,5 @@
 package dev.quorate.node.coordination;
 
-import dev.quorate.types.RedactableText;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.feed.ApplierCursor;
@@ -13,6 +12,7 @@ import dev.quorate.node.UnknownException;
 import dev.quorate.node.boundary.CallbackLoop;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.identity.GroupZero;
+import dev.quorate.types.RedactableText;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -195,7 +195,10 @@ public final class Appliers {
                 if (isOpen(this)) {
                     failure =
                             "%s failed after entry %d and gets no more entries until it is registered again: %s"
-                                    .formatted(name, cursor.position(), RedactableText.mark(UserCode.describe(thrown)));
+                                    .formatted(
+                                            name,
+                                            cursor.position(),
+                                            RedactableText.mark(UserCode.describe(thrown)));
                     LOG.error("Applier stopped: {}", failure);
                     switch (thrown) {
                         case RuntimeException unchecked -> throw unchecked;

@@ -1,14 +1,14 @@
 package dev.quorate.node.health;
 
-import dev.quorate.types.RedactableText;
-import java.util.stream.Stream;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.RedactableText;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that problems are derived from.

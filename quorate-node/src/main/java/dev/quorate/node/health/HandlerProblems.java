@@ -1,10 +1,10 @@
 package dev.quorate.node.health;
 
-import dev.quorate.types.PrintableText;
-import dev.quorate.types.RedactableText;
 import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.PrintableText;
+import dev.quorate.types.RedactableText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +65,8 @@ final class HandlerProblems {
                                 timers.count(),
                                 timers.latest().isEmpty()
                                         ? ""
-                                        : "; the latest for " + RedactableText.mark(timers.latest())),
+                                        : "; the latest for "
+                                                + RedactableText.mark(timers.latest())),
                 "They are retried at least every five minutes. `%s` lists them. Correct the program, or remove an entity with `%s`."
                         .formatted(
                                 PrintableText.command("entity", "--failed-timers", timers.type()),

@@ -1,6 +1,5 @@
 package dev.quorate.node.health;
 
-import dev.quorate.types.RedactableText;
 import dev.quorate.boundary.DamagedData;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.ServiceAlerts;
@@ -8,6 +7,7 @@ import dev.quorate.node.health.Problem.Kind;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.RedactableText;
 import dev.quorate.types.VShardSet;
 import java.time.Duration;
 import java.time.Instant;
@@ -180,7 +180,9 @@ final class NodeProblems {
                             : Kind.APPLICATION_FAILED.warning(
                                     report.id(),
                                     "The application's code has failed on node %d. %s."
-                                            .formatted(report.node(), RedactableText.markAfter(": ", failure)),
+                                            .formatted(
+                                                    report.node(),
+                                                    RedactableText.markAfter(": ", failure)),
                                     "Correct the program; the node's log has the stack trace."));
         }
     }

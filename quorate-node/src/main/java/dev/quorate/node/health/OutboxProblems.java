@@ -1,6 +1,5 @@
 package dev.quorate.node.health;
 
-import dev.quorate.types.RedactableText;
 import dev.quorate.entity.LogTime;
 import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.entity.wire.OutboxItem;
@@ -10,6 +9,7 @@ import dev.quorate.metadata.TaskPause;
 import dev.quorate.placement.Layout;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.PrintableText;
+import dev.quorate.types.RedactableText;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -60,7 +60,8 @@ final class OutboxProblems {
                     Problem.Kind.TASKS_PAUSED.warning(
                             name,
                             "An operator has paused the tasks of class %s.".formatted(name),
-                            "Let them run with `quorate outbox --resume %s`.".formatted(PrintableText.shellWord(name))));
+                            "Let them run with `quorate outbox --resume %s`."
+                                    .formatted(PrintableText.shellWord(name))));
         }
         if (hasTasks && !pause.isEmpty()) {
             all.add(
@@ -105,12 +106,15 @@ final class OutboxProblems {
                         + " `%s` lists them. `%s` tries one now, and `%s` removes it. The options --retry-all and --drop-all change many."
                                 .formatted(
                                         PrintableText.command("outbox", "--failing", oldest.type()),
-                                        PrintableText.command("outbox", "--retry ID", oldest.type(), "KEY"),
-                                        PrintableText.command("outbox", "--drop ID", oldest.type(), "KEY")));
+                                        PrintableText.command(
+                                                "outbox", "--retry ID", oldest.type(), "KEY"),
+                                        PrintableText.command(
+                                                "outbox", "--drop ID", oldest.type(), "KEY")));
     }
 
     private static String printable(String key) {
-        return RedactableText.mark(PrintableText.line(key.substring(0, Math.min(KEY_LENGTH_MAX, key.length()))));
+        return RedactableText.mark(
+                PrintableText.line(key.substring(0, Math.min(KEY_LENGTH_MAX, key.length()))));
     }
 
     private static Problem full(OutboxReport.Full outboxes) {
@@ -121,14 +125,18 @@ final class OutboxProblems {
                 "`%s` lists the items. Correct what fails or is paused; `%s` removes the items that are kept aside."
                         .formatted(
                                 PrintableText.command("outbox", "", outboxes.type(), "KEY"),
-                                PrintableText.command("outbox", "--aside --drop-all", outboxes.type())));
+                                PrintableText.command(
+                                        "outbox", "--aside --drop-all", outboxes.type())));
     }
 
     private static Problem delayed(NodeId node, OutboxReport report, boolean isCompact) {
         return Problem.Kind.OUTBOX_DELAYED.warning(
                 node,
                 "Node %d is more than %d seconds behind with %s."
-                        .formatted(node.value(), DELAY_MICROS_MAX / 1_000_000, RedactableText.markAfter(", key ", report.delayed())),
+                        .formatted(
+                                node.value(),
+                                DELAY_MICROS_MAX / 1_000_000,
+                                RedactableText.markAfter(", key ", report.delayed())),
                 "`quorate outbox` shows the backlog. Register the same tasks on every node,"
                         + " correct those that hang, and raise the concurrency of slow ones."
                         + (isCompact

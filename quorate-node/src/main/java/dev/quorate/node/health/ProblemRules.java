@@ -1,7 +1,7 @@
 package dev.quorate.node.health;
 
-import dev.quorate.types.RedactableText;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.types.RedactableText;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
 import java.time.Instant;
@@ -63,7 +63,8 @@ public final class ProblemRules {
                                                         .formatted(
                                                                 Evidence.names(closed.toList()),
                                                                 report.id(),
-                                                                RedactableText.mark(oldest.cause())),
+                                                                RedactableText.mark(
+                                                                        oldest.cause())),
                                                 "Solve the other problems first. Then see `quorate"
                                                         + " groups` for moves and `quorate"
                                                         + " transactions` for locks.")

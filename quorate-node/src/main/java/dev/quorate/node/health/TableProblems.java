@@ -1,15 +1,15 @@
 package dev.quorate.node.health;
 
-import dev.quorate.types.RedactableText;
-import java.util.stream.Collectors;
 import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.entity.wire.TableReport;
+import dev.quorate.types.RedactableText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// The problems of tables of entities, and of their indexes. Pure.
 final class TableProblems {
@@ -53,7 +53,10 @@ final class TableProblems {
                                 "Indexes on node %d have failed: %s."
                                         .formatted(
                                                 report.id().value(),
-                                                own.failures().stream().map(one -> RedactableText.markAfter(": ", one)).collect(Collectors.joining("; "))),
+                                                own.failures().stream()
+                                                        .map(one ->
+                                                                RedactableText.markAfter(": ", one))
+                                                        .collect(Collectors.joining("; "))),
                                 "No data is lost, and the node repairs them from its entities. If"
                                         + " this lasts, check its disk."));
             }

@@ -208,8 +208,8 @@ public final class ClusterRecovery {
         return SurvivingUsers.of(new Directories(nodes, machines));
     }
 
-    /// This recovery, which also removes some of the [#users], and confirms the others. If nothing is
-    /// to be recovered, it needs the directories of all nodes.
+    /// This recovery, which also removes some of the [#users], and confirms the others. If nothing
+    /// is to be recovered, it needs the directories of all nodes.
     ///
     /// @param defaultRules the stored rules that the Redis user `default` gets if it is named
     /// @throws RecoveryRefused if there is no such user, or an earlier recovery was interrupted

@@ -80,7 +80,8 @@ public final class QueryBench implements Callable<Integer> {
     /// Runs the benchmark.
     public static void main(String[] arguments) {
         System.exit(
-                new CommandLine(new QueryBench()).setExpandAtFiles(false)
+                new CommandLine(new QueryBench())
+                        .setExpandAtFiles(false)
                         .setCaseInsensitiveEnumValuesAllowed(true)
                         .execute(arguments));
     }

@@ -2,6 +2,8 @@ package dev.quorate.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.admin.http.AdminRole;
+import dev.quorate.admin.http.AdminRequests;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminToken;
@@ -56,6 +58,30 @@ class LocalTrustTest {
                             "Via")) {
                 assertThat(status(admin, "GET", "/v1/users", header)).as(header).isEqualTo(401);
                 assertThat(status(admin, "POST", "/v1/groups/1/transfer", header)).isEqualTo(401);
+            }
+        }
+    }
+
+    @Test
+    void aViewerSeesNoNamesOfLocks() throws Exception {
+        try (Quorate node = Quorate.startSingle(directory, Services.of());
+                NodeAdmin admin = admin(node);
+                AdminClient client = new AdminClient();
+                var _ = node.coordination().announce("ada", "value")) {
+            var own = new AdminClient.AdminEndpoint(admin.url(), AdminToken.read(directory));
+            var details = new AdminRequests.UserDetails("amy", AdminRole.VIEWER, null);
+            String token = client.call(own, AdminApi.USER_ADD, details).token();
+            var request =
+                    HttpRequest.newBuilder(URI.create(admin.url() + "/v1/locks"))
+                            .header("Authorization", "Bearer " + token)
+                            .build();
+
+            assertThat(client.call(own, AdminApi.LOCKS).claims().getFirst().name())
+                    .isEqualTo("ada");
+            try (HttpClient http = HttpClient.newHttpClient()) {
+                assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).body())
+                        .contains("announced")
+                        .doesNotContain("ada");
             }
         }
     }

@@ -102,6 +102,18 @@ class LoginGateTest {
     }
 
     @Test
+    void aRestoreDisconnectsThoseWhoGaveAnEarlierPassword() throws Exception {
+        store.save("default", "on >earlier ~* +@all");
+        Client client = running.connect();
+        assertThat(client.call("AUTH earlier")).isEqualTo("+OK");
+
+        store.restored = "1";
+        store.save("default", "on >secret ~* +@all");
+
+        assertThat(client.ended()).isTrue();
+    }
+
+    @Test
     void aReadServesOnlyThoseWhoAskedBeforeItBegan() {
         Reads reads = new Reads(UserStore.Unconfirmed.REFUSE);
         List<CompletableFuture<Boolean>> late = new ArrayList<>();

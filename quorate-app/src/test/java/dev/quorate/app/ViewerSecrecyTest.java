@@ -78,9 +78,13 @@ class ViewerSecrecyTest {
         try (Quorate node = Quorate.startSingle(directory, Entities.of(line));
                 NodeAdmin admin = admin(node);
                 var _ = node.coordination().announce("name-" + SECRET, "value-" + SECRET)) {
-            node.register(Tasks.of().on(Hook.class, (_, _) -> {
- throw failure();
-}));
+            node.register(
+                    Tasks.of()
+                            .on(
+                                    Hook.class,
+                                    (_, _) -> {
+                                        throw failure();
+                                    }));
             node.entity(line, KEY).ask(new Begin());
             String viewer = addUser(admin, AdminRole.VIEWER);
             String operator = addUser(admin, AdminRole.OPERATOR);

@@ -62,7 +62,7 @@ public record QueuedClaim(
         return kind.equals(LOCK) || kind.equals(ELECTION);
     }
 
-    /// The token of the timed lock that precedes the claims on a name (rule C14); [Long#MAX_VALUE]
+    /// The token of the timed lock that precedes the claims on a name (rule C15); [Long#MAX_VALUE]
     /// if there is none.
     public static long timedToken(MetadataView view, String kind, String name) {
         return kind.equals(LOCK)

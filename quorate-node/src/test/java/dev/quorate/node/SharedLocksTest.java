@@ -134,7 +134,7 @@ class SharedLocksTest {
         assertThat(result(() -> served(2).next(SHOP, "orders", 2))).isGreaterThan(last);
     }
 
-    /// Rule C14.
+    /// Rule C15.
     @Test
     void aTimedLockAndTheLockOfItsNameExcludeEachOther() throws InterruptedException {
         Coordination one = trio.node(1).coordination();

@@ -278,7 +278,7 @@ final class ClientSessionsRun implements RegisterApplication {
         return Duration.ofNanos(longestNanos[0]);
     }
 
-    /// Rule C14: a claim waits for a timed lock, whether that is released or runs out, and then
+    /// Rule C15: a claim waits for a timed lock, whether that is released or runs out, and then
     /// keeps the next one from its name.
     private void waitForTimedLock() {
         RemoteCoordination node = servers.of(random.pick(nodes));

@@ -81,7 +81,7 @@ final class TimedLockRules {
             return ClaimRefusal.HELD.because("another holder has the timed lock");
         }
         if (ClusterFeature.ONE_LOCK_PER_NAME.isIn(draft.version)
-                && ClientRules.hasClaims(draft.registry, hold.name())) { // C14
+                && ClientRules.hasClaims(draft.registry, hold.name())) { // C15
             return ClaimRefusal.HELD.because("a session holds the lock");
         }
         if (draft.nowMicros - hold.sentMicros() > UNDER_WAY_MICROS_MAX

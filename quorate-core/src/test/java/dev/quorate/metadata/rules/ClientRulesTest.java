@@ -365,7 +365,7 @@ class ClientRulesTest {
         assertThat(table().claimCount()).isEqualTo(1);
     }
 
-    /// Rule C14. The entries of an earlier version keep their results.
+    /// Rule C15. The entries of an earlier version keep their results.
     @ParameterizedTest
     @CsvSource({"7,", "8,HELD"})
     void aNameHasEitherClaimsOrATimedLock(int version, @Nullable ClaimRefusal refusal) {

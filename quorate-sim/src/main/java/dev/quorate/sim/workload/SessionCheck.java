@@ -114,7 +114,7 @@ public final class SessionCheck {
         return ClusterFeature.ONE_LOCK_PER_NAME.isIn(world.firstBuild);
     }
 
-    /// A node has replied that a session holds the lock (rule C14).
+    /// A node has replied that a session holds the lock (rule C15).
     void locks(long token) {
         TimedHold hold = table().newestHold(CLAIMED);
         if (hasOneLockPerName()

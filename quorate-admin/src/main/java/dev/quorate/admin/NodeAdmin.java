@@ -42,6 +42,7 @@ import dev.quorate.admin.metrics.BoundMeters;
 import dev.quorate.admin.metrics.Metrics;
 import dev.quorate.admin.metrics.MetricsText;
 import dev.quorate.admin.metrics.ResourceUsage;
+import dev.quorate.api.ClusterRole;
 import dev.quorate.changes.ChangeFeed;
 import dev.quorate.changes.FeedFilter;
 import dev.quorate.node.Quorate;
@@ -297,6 +298,11 @@ public final class NodeAdmin implements AutoCloseable {
         @Override
         public ProblemsDocument problems() {
             return ProblemsDocument.of(node.health().problems(), node.settings().all().now());
+        }
+
+        @Override
+        public ClusterRole role() {
+            return node.role();
         }
 
         @Override

@@ -33,13 +33,16 @@ import dev.quorate.metadata.RegistryKey;
 import dev.quorate.node.Json;
 import dev.quorate.node.Procedures;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.Shards;
 import dev.quorate.node.Transaction;
+import dev.quorate.node.TransactionClient;
 import dev.quorate.service.CommandRefused;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceCommand;
 import dev.quorate.service.ServiceState;
 import dev.quorate.service.Services;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.RequestId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -59,6 +62,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
@@ -312,6 +316,70 @@ class CallContractTest {
         }
 
         assertThat(caller.purse("to").ask(new Fill(0))).isEqualTo(4);
+    }
+
+    private static void assertReused(Runnable call) {
+        assertFails(call, false, CallFailure.Retry.NEVER);
+        assertThatThrownBy(call::run).hasMessageContaining("idempotency key was used for another");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aServiceRefusesAnotherCommandUnderAnIdempotencyKey(Caller caller) {
+        assertThat(caller.fillTill("reused", "k", 5)).as("by both callers").isEqualTo(5);
+
+        assertReused(() -> caller.fillTill("reused", "k", 500));
+        assertThat(caller.fillTill("reused", caller.name(), 0)).isEqualTo(5);
+    }
+
+    @Test
+    void aRequestIdBelongsToOneMessage() {
+        RequestId id = Shards.newRequestId();
+        for (int call = 0; call < 2; call++) {
+            assertThat(entities.node.entity(PURSE, "id").once(id).ask(new Fill(1))).isEqualTo(1);
+            assertThat(services.node.service(TILL).writeOnce(id, "id", new Fill(1))).isEqualTo(1);
+        }
+
+        assertReused(() -> entities.node.entity(PURSE, "id").once(id).ask(new Fill(2)));
+        assertReused(() -> services.node.service(TILL).writeOnce(id, "id", new Fill(2)));
+        assertThat(entities.node.entity(PURSE, "id").ask(new Fill(0))).isEqualTo(1);
+    }
+
+    @Test
+    void aTransactionOfANodeRefusesOtherKeysOrAnotherRequest() {
+        TransactionClient client = entities.node.transactionClient().withDeadline(LIMIT);
+        Function<Transaction, Long> fill = tx -> tx.ask(PURSE, "tx", new Fill(1));
+        RequestId id = Shards.newRequestId();
+        for (List<String> keys : List.of(List.of("tx", "p", "q"), List.of("tx", "q", "p"))) {
+            assertThat(client.transactOnce("by keys", keys, Long.class, fill)).isEqualTo(1);
+            assertThat(client.transactOnce("by request", new Fill(1), keys, Long.class, fill)).isEqualTo(2);
+            assertThat(client.transactOnce(id, keys, Long.class, fill)).isEqualTo(3);
+        }
+
+        assertReused(() -> client.transactOnce("by keys", List.of("tx"), Long.class, fill));
+        assertReused(() -> client.transactOnce("by request", new Fill(2), List.of("tx"), Long.class, fill));
+        assertReused(() -> client.transactOnce(id, List.of("tx"), Long.class, fill));
+    }
+
+    @Test
+    void aCallerChoosesHowLongAnIdempotencyKeyLasts() {
+        Duration second = Duration.ofSeconds(1);
+        QuorateClient client = entities.client;
+        List<Callable<Object>> calls =
+                List.of(
+                        () -> client.entity("purse", "brief").once("k", second).ask(new Fill(1)),
+                        () -> client.once("brief", second).call(new Move("brief-from", "brief-to", 1)),
+                        () -> client.batch().once("brief", second).ask("purse", "brief-batch", new Fill(1)).commit().toString(),
+                        () -> entities.node.transactionClient().keepingResults(second).transactOnce("brief", List.of("brief-tx"), Long.class, tx -> tx.ask(PURSE, "brief-tx", new Fill(1))));
+        client.entity("purse", "brief-from").ask(new Fill(2));
+        List<Object> first = calls.stream().map(call -> await().until(call, _ -> true)).toList();
+
+        for (int i = 0; i < calls.size(); i++) {
+            Object kept = first.get(i);
+            await().atMost(LIMIT).until(calls.get(i), later -> !later.equals(kept));
+        }
+        assertThatThrownBy(() -> services.node.transactionClient().keepingResults(Duration.ofDays(7)).transactOnce("long", List.of("a"), Long.class, _ -> 0L))
+                .hasMessageContaining("half an hour");
     }
 
     @ParameterizedTest

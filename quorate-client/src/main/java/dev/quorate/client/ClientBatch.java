@@ -1,10 +1,12 @@
 package dev.quorate.client;
 
 import dev.quorate.client.core.ClientCommand;
+import dev.quorate.client.core.OnceOption;
 import dev.quorate.client.resp.RespValue;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +19,7 @@ public final class ClientBatch {
     private final ClientCalls calls;
     private final List<String> words = new ArrayList<>();
     private final List<Type> replies = new ArrayList<>();
-    private @Nullable String idempotencyKey;
+    private @Nullable OnceOption idempotencyKey;
 
     ClientBatch(ClientCalls calls) {
         this.calls = calls;
@@ -25,7 +27,16 @@ public final class ClientBatch {
 
     /// Applies the batch once for all batches with the caller's own key; see [QuorateClient#once].
     public ClientBatch once(String idempotencyKey) {
-        this.idempotencyKey = ClientCalls.requireText(idempotencyKey);
+        this.idempotencyKey = OnceOption.of(ClientCalls.requireText(idempotencyKey));
+        return this;
+    }
+
+    /// Like [#once(String)], for another time than a day.
+    ///
+    /// @param kept from a second to ten years. With services, a call is refused if that is more
+    ///   than half an hour
+    public ClientBatch once(String idempotencyKey, Duration kept) {
+        this.idempotencyKey = OnceOption.of(ClientCalls.requireText(idempotencyKey), kept);
         return this;
     }
 

@@ -1,6 +1,7 @@
 package dev.quorate.client;
 
 import dev.quorate.client.core.ClientCommand;
+import dev.quorate.client.core.OnceOption;
 import dev.quorate.client.resp.RespValue;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
@@ -16,14 +17,14 @@ public final class ClientEntity implements Recipient {
     private final ClientCalls calls;
     private final String type;
     private final String key;
-    private final @Nullable String idempotencyKey;
+    private final @Nullable OnceOption idempotencyKey;
 
     /// A reply, and the state that it was read from.
     ///
     /// @param position includes all changes that the reply includes: a watch continues from here
     public record Reading<R extends @Nullable Object>(R reply, String position) {}
 
-    ClientEntity(ClientCalls calls, String type, String key, @Nullable String idempotencyKey) {
+    ClientEntity(ClientCalls calls, String type, String key, @Nullable OnceOption idempotencyKey) {
         this.calls = calls;
         this.type = ClientCalls.requireText(type);
         this.key = ClientCalls.requireText(key);
@@ -37,7 +38,16 @@ public final class ClientEntity implements Recipient {
 
     @Override
     public ClientEntity once(String idempotencyKey) {
-        return new ClientEntity(calls, type, key, ClientCalls.requireText(idempotencyKey));
+        return new ClientEntity(
+                calls, type, key, OnceOption.of(ClientCalls.requireText(idempotencyKey)));
+    }
+
+    /// Like [#once(String)], for another time than a day.
+    ///
+    /// @param kept from a second to ten years
+    public ClientEntity once(String idempotencyKey, Duration kept) {
+        return new ClientEntity(
+                calls, type, key, OnceOption.of(ClientCalls.requireText(idempotencyKey), kept));
     }
 
     @Override

@@ -59,6 +59,13 @@ final class ClientEvents implements ClientObserver {
     }
 
     @Override
+    public void clusterChanged(String former, String next) {
+        String event =
+                "Changed from cluster " + former + " to " + next + ", which serves its data.";
+        inOrder.execute(() -> LOG.log(System.Logger.Level.WARNING, event));
+    }
+
+    @Override
     public void sessionLost(long session, List<String> claims) {
         String lost =
                 claims.size() > NAMED_MAX

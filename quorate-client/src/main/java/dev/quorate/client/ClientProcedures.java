@@ -1,6 +1,7 @@
 package dev.quorate.client;
 
 import dev.quorate.client.core.ClientCommand;
+import dev.quorate.client.core.OnceOption;
 import dev.quorate.message.Message;
 import java.lang.reflect.Type;
 import java.util.concurrent.CompletableFuture;
@@ -9,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// Calls the procedures of the nodes with an idempotency key; see [QuorateClient#once]. Immutable.
 public final class ClientProcedures {
     private final ClientCalls calls;
-    private final @Nullable String idempotencyKey;
+    private final @Nullable OnceOption idempotencyKey;
 
-    ClientProcedures(ClientCalls calls, @Nullable String idempotencyKey) {
+    ClientProcedures(ClientCalls calls, @Nullable OnceOption idempotencyKey) {
         this.calls = calls;
         this.idempotencyKey = idempotencyKey;
     }

@@ -1,5 +1,6 @@
 package dev.quorate.client;
 
+import dev.quorate.client.core.OnceOption;
 import dev.quorate.client.resp.RespValue;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -16,9 +17,10 @@ public final class ClientService<A extends @Nullable Object> {
     private final ClientCalls calls;
     private final String name;
     private final Type answers;
-    private final @Nullable String idempotencyKey;
+    private final @Nullable OnceOption idempotencyKey;
 
-    ClientService(ClientCalls calls, String name, Type answers, @Nullable String idempotencyKey) {
+    ClientService(
+            ClientCalls calls, String name, Type answers, @Nullable OnceOption idempotencyKey) {
         this.idempotencyKey = idempotencyKey;
         this.calls = calls;
         this.name = name;
@@ -31,9 +33,11 @@ public final class ClientService<A extends @Nullable Object> {
     }
 
     /// Lets [#write] apply a command once for all calls with the same key and this idempotency key,
-    /// for half an hour. Later calls get the first answer, whatever their command is.
+    /// for half an hour. Later calls get the first answer; with another command they fail with
+    /// `KEY_REUSED`.
     public ClientService<A> once(String idempotencyKey) {
-        return new ClientService<A>(calls, name, answers, ClientCalls.requireText(idempotencyKey));
+        return new ClientService<A>(
+                calls, name, answers, OnceOption.of(ClientCalls.requireText(idempotencyKey)));
     }
 
     /// Applies a command to the state of a key, exactly once.

@@ -6,6 +6,7 @@ import dev.quorate.client.core.ClientCommand;
 import dev.quorate.client.core.ClientCore;
 import dev.quorate.client.core.ClientCounters;
 import dev.quorate.client.core.ClientSettings;
+import dev.quorate.client.core.OnceOption;
 import dev.quorate.client.core.SessionClaim;
 import dev.quorate.client.resp.RespValue;
 import dev.quorate.client.socket.ClientDriver;
@@ -221,7 +222,16 @@ public final class QuorateClient implements Locks, AutoCloseable {
     /// fail with `KEY_REUSED`. With entities the result is kept for a day, also in backups; with
     /// services for half an hour. Needs cluster version 6.
     public ClientProcedures once(String idempotencyKey) {
-        return new ClientProcedures(calls, ClientCalls.requireText(idempotencyKey));
+        return new ClientProcedures(calls, OnceOption.of(ClientCalls.requireText(idempotencyKey)));
+    }
+
+    /// Like [#once(String)], for another time than a day.
+    ///
+    /// @param kept from a second to ten years. With services, a call is refused if that is more
+    ///   than half an hour
+    public ClientProcedures once(String idempotencyKey, Duration kept) {
+        return new ClientProcedures(
+                calls, OnceOption.of(ClientCalls.requireText(idempotencyKey), kept));
     }
 
     /// The settings that applications keep in the cluster.

@@ -48,8 +48,31 @@ public interface StateMachineFactory {
     /// one, which a snapshot then replaces. Called on the lane that will own it.
     default void discard(GroupId group) {}
 
+    /// The groups that have stored state. At its start, a node opens each of them to check that the
+    /// state is its own (rule H2). Without this list, it opens the groups that it has hosted; a new
+    /// node opens the first 16, and destroys those that are empty.
+    default Optional<List<GroupId>> storedGroups() {
+        return Optional.empty();
+    }
+
+    /// Opens a machine for that check, on the thread that starts the node.
+    ///
+    /// @hidden
+    default StateMachine openForCheck(GroupId group) {
+        return open(group);
+    }
+
+    /// Whether Quorate encodes all commands and queries, and routes each by its only vShard.
+    ///
+    /// @hidden
+    default boolean hasOwnRouting() {
+        return false;
+    }
+
     /// Deletes the data of all other groups, durably: their replicas were removed from this node,
-    /// and a new replica must not find it. Called once, before any machine is opened.
+    /// and a new replica must not find it. Called at most once, after the stored states were
+    /// checked and before any replica runs. Without [#storedGroups], it is called only if the node
+    /// has had other groups.
     default void keepOnly(List<GroupId> hosted) {}
 
     /// Why the machines can never give vShards away; empty if they may. Splits and merges of groups

@@ -5,6 +5,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.check.CheckEntry;
 import dev.quorate.check.CheckTable;
 import dev.quorate.raft.Entry;
+import dev.quorate.raft.RaftInput;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.session.GroupEntry;
 import dev.quorate.shard.Tick;
@@ -37,11 +38,22 @@ interface Applier {
         return Tick.UNSPECIFIED;
     }
 
+    /// The input that proposes a write.
+    default RaftInput.Propose proposal(Request request) {
+        return request.proposal();
+    }
+
     /// A state machine of the embedding application, on its lane.
     ///
     /// @param turn emits the effects for the lane
     /// @param metadata knows the owners of the vShards
     record OnLane(Turn turn, MetadataGroup metadata) implements Applier {
+        @Override
+        public RaftInput.Propose proposal(Request request) {
+            CheckedWrites checks = turn.checkedWrites();
+            return checks == null ? request.proposal() : checks.proposal(request, metadata.view());
+        }
+
         @Override
         public Tick nextTick(Tick previous) {
             return previous.next(metadata.view().version());

@@ -261,7 +261,7 @@ final class GroupReplica {
     /// Appends a write, after its handler has run if it is a message.
     void propose(Request request) {
         if (evaluations == null || !evaluations.takes(request)) {
-            append(request, request.proposal());
+            append(request, applier.proposal(request));
         }
     }
 

@@ -17,6 +17,7 @@ import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.transaction.TransactionLimits;
 import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Limits;
 import dev.quorate.types.Member;
@@ -151,6 +152,18 @@ public final class NodeCore {
     /// ([dev.quorate.api.StateMachineFactory#versionOf]). Called before the first step, if at all.
     public void commandVersions(ToIntFunction<Bytes> versionOf) {
         check.versions(versionOf);
+    }
+
+    /// Lets the leaders mark writes, so that they run only where all their vShards are (rule H1).
+    /// Called before the first step, if at all.
+    ///
+    /// @param seenVersion the highest cluster version that this node has seen before
+    /// @param hasOwnRouting see [dev.quorate.api.StateMachineFactory#hasOwnRouting]
+    public void checkVShards(int seenVersion, boolean hasOwnRouting) {
+        turn.checkedWrites(new CheckedWrites(seenVersion, hasOwnRouting));
+        if (!hasOwnRouting && ClusterFeature.ALL_VSHARDS_CHECKED.isIn(seenVersion)) {
+            check.requireRouting();
+        }
     }
 
     /// Sets the interval at which the states of replicas are compared without a request; zero, the

@@ -11,6 +11,7 @@ import dev.quorate.raft.RaftConfig;
 import dev.quorate.raft.RaftEffect;
 import dev.quorate.raft.RaftInput;
 import dev.quorate.raft.Restored;
+import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
@@ -57,6 +58,7 @@ final class ReplicaRegistry implements GroupHost {
     private DiskState announcedDisk = DiskState.FAST;
     private boolean retiring;
     private boolean mustReconcile;
+    private int version;
 
     /// @param gone replicas that were here once and may never return
     ReplicaRegistry(
@@ -303,6 +305,7 @@ final class ReplicaRegistry implements GroupHost {
         mustReconcile = false;
         quarantine.reportSoon();
         MetadataView view = metadata.view();
+        tickAtUpgrade(view.version());
         for (GroupReplica hosted : replicas.all()) {
             if (view.routing().isRemoved(hosted.id())) {
                 end(hosted);
@@ -338,6 +341,21 @@ final class ReplicaRegistry implements GroupHost {
                 }
             }
         }
+    }
+
+    /// A tick stores the identity of each replica, also of those that were upgraded last (rule H2).
+    private void tickAtUpgrade(int next) {
+        if (version > 0
+                && !ClusterFeature.STATE_OWNERS.isIn(version)
+                && ClusterFeature.STATE_OWNERS.isIn(next)) {
+            for (GroupReplica hosted : replicas.all()) {
+                if (!hosted.id().equals(GroupId.METADATA) && hosted.raft().isLeader()) {
+                    hosted.proposeTick();
+                    touched(hosted);
+                }
+            }
+        }
+        version = next;
     }
 
     /// Handles an invitation to host a replica of group 0. An existing replica is replaced only if

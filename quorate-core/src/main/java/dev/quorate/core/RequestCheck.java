@@ -26,6 +26,12 @@ import org.jspecify.annotations.Nullable;
 /// Checks that apply to every request, from any sender, before it is queued.
 final class RequestCheck {
     private ToIntFunction<Bytes> versionOf = command -> 1;
+    private boolean needsRouting;
+
+    /// Makes data groups serve nothing until the view shows which vShards they had first (rule H1).
+    void requireRouting() {
+        needsRouting = true;
+    }
 
     /// Sets the function that gives the cluster version from which on a command may be in a log
     /// ([StateMachineFactory#versionOf]); until then every command may.
@@ -35,6 +41,13 @@ final class RequestCheck {
 
     /// The refusal of a request; null if it is valid, and its sender may make it.
     @Nullable Rejected refusal(Request request, MetadataView view) {
+        if (needsRouting && !view.founded() && !request.group().equals(GroupId.METADATA)) {
+            return new Rejected(
+                    Code.NO_LEADER,
+                    Retry.LATER,
+                    /* leader= */ null,
+                    "this node has not loaded the cluster's groups yet");
+        }
         Rejected refusal = refusal(request, view.version());
         NodeId sender = request.origin();
         if (refusal != null
@@ -111,7 +124,12 @@ final class RequestCheck {
         }
         return switch (request.entry()) {
             case null -> versionOf.applyAsInt(request.payload());
-            case GroupEntry.SessionWrite write -> versionOf.applyAsInt(write.command());
+            case GroupEntry.SessionWrite write ->
+                    Math.max(
+                            write.key().isBound()
+                                    ? ClusterFeature.BOUND_IDEMPOTENCY_KEYS.since()
+                                    : 1,
+                            versionOf.applyAsInt(write.command()));
             case GroupEntry.Move(ShardChange change) ->
                     LoadParts.isPart(change) ? ClusterFeature.SPLIT_PIECES.since() : change.since();
             case GroupEntry.Transaction(TransactionEntry.Lock lock) when !lock.locks().isWhole() ->
@@ -145,6 +163,8 @@ final class RequestCheck {
                         request.query() instanceof GroupQuery.Malformed query
                                 ? query.cause()
                                 : null;
+                case GroupEntry.SessionWrite write when write.share() != null ->
+                        "not a session write: only a group's leader marks a write as checked";
                 case GroupEntry.SessionWrite _,
                         GroupEntry.Acknowledge _,
                         GroupEntry.Move _,

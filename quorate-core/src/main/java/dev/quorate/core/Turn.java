@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.raft.Credits;
 import dev.quorate.types.Moment;
+import org.jspecify.annotations.Nullable;
 
 /// Shared context of a step: the time, the output for effects and the lanes' credits. One object,
 /// refilled at each step.
@@ -20,6 +21,7 @@ final class Turn {
     private NodeEffects out = NOWHERE;
     private boolean emitting;
     private boolean sent;
+    private @Nullable CheckedWrites checkedWrites;
 
     Turn(Credits credits) {
         this.credits = credits;
@@ -61,6 +63,15 @@ final class Turn {
     /// The cluster's time, as far as this node knows it.
     long correctedMicros() {
         return now.wallMicros() + correctionMicros;
+    }
+
+    /// Null if writes are appended as they are.
+    @Nullable CheckedWrites checkedWrites() {
+        return checkedWrites;
+    }
+
+    void checkedWrites(CheckedWrites checks) {
+        checkedWrites = checks;
     }
 
     Admission admission() {

@@ -5,6 +5,7 @@ import dev.quorate.api.StateMachineFactory;
 import dev.quorate.gather.ViewBorrower;
 import dev.quorate.types.GroupId;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Creates the workers of a node's state machines, one per group, and holds what they share.
 /// Thread-safe.
@@ -20,6 +21,7 @@ public final class MachineWorkers {
     final WaitingQueries waitingQueries = new WaitingQueries();
     volatile ViewBorrower.Directory borrowers = ViewBorrower.Directory.NONE;
     volatile boolean savesAtStop;
+    volatile @Nullable StateGuard guard;
     private final long flushEveryNanos;
     private final long firstFlushNanos;
 
@@ -49,6 +51,12 @@ public final class MachineWorkers {
     /// another program, then has no command to apply again.
     public void saveAtStop() {
         savesAtStop = true;
+    }
+
+    /// Makes the workers check and store the identity of states (rule H2). Called before the first
+    /// machine is opened, if at all.
+    public void guardStates(StateGuard states) {
+        guard = states;
     }
 
     /// Lets the queries of this node borrow views.

@@ -22,6 +22,7 @@ import dev.quorate.session.EntryResult;
 import dev.quorate.session.MachineLocks;
 import dev.quorate.session.SessionKey;
 import dev.quorate.session.SessionedMachine;
+import dev.quorate.session.StateOwner;
 import dev.quorate.shard.ShardTable;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -153,6 +154,11 @@ final class OpenMachine {
         return new GuardedCheckpoint(state, code);
     }
 
+    /// See [SessionedMachine#ownedBy].
+    void ownedBy(StateOwner replica) {
+        sessions.ownedBy(replica);
+    }
+
     UserCode code() {
         return code;
     }
@@ -189,7 +195,7 @@ final class OpenMachine {
         if (results.isEmpty()) {
             return;
         }
-        if (sessions.shards().unclean() != null) {
+        if (sessions.needsTick()) {
             results.replaceAll(one ->
                     one instanceof Evaluation.TimersEnded
                             ? new Evaluation.TimersEnded(/* needsTick= */ true)
@@ -328,7 +334,7 @@ final class OpenMachine {
     }
 
     private long tickAtMicros(List<Apply> batches) {
-        if (machine.limitsTicks() || sessions.shards().unclean() != null) {
+        if (machine.limitsTicks() || sessions.needsTick()) {
             return sessions.tickAtMicros();
         }
         for (Apply batch : batches) {
@@ -359,9 +365,12 @@ final class OpenMachine {
 
     /// Whether a query is about a vShard that the group does not own (rule R17), or that it owns
     /// although this replica has not applied that yet.
-    boolean hasMoved(Query query, Bytes own) {
+    ///
+    /// @param isRouted whether Quorate has routed the query by all its keys, so that only a move
+    ///   can have made that wrong
+    boolean hasMoved(Query query, Bytes own, boolean isRouted) {
         ShardTable shards = sessions.shards();
-        if ((shards.isEmpty() && !query.mayMissMoves())
+        if ((isRouted && shards.isEmpty() && !query.mayMissMoves())
                 || !(machine instanceof ShardedStateMachine sharded)) {
             return false;
         }

@@ -294,7 +294,7 @@ final class QueryRunner {
                             completions.post(new NodeInput.SlotCrowded(query.group(), slot)));
             throw new NotYet();
         }
-        if (state.open().hasMoved(query, own)) {
+        if (state.open().hasMoved(query, own, node.factory.hasOwnRouting())) {
             refuse(query, Code.CHANGE_UNDER_WAY, "another group owns its vShard; try again");
             return;
         }

@@ -428,7 +428,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
             }
         }
         Open open = reopening.getOrDefault(group, asked);
-        OpenMachine machine = newMachine(open);
+        OpenMachine machine = newMachine(open, create(group));
         machine.load();
         machines.put(group, machine);
         reopening.remove(group);
@@ -436,22 +436,31 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         completions.post(new NodeInput.Opened(group, machine.openedAt()));
     }
 
-    private OpenMachine newMachine(Open open) {
+    private OpenMachine newMachine(Open open, StateMachine state) {
         GroupId group = open.group();
-        return new OpenMachine(
-                group,
-                create(group),
-                states,
-                new HeldViews(() -> nowNanos),
-                code.in(group),
-                open.begins(),
-                open.beginsMicros());
+        OpenMachine machine =
+                new OpenMachine(
+                        group,
+                        state,
+                        states,
+                        new HeldViews(() -> nowNanos),
+                        code.in(group),
+                        open.begins(),
+                        open.beginsMicros());
+        Optional.ofNullable(node.guard).map(all -> all.ownerOf(group)).ifPresent(machine::ownedBy);
+        return machine;
     }
 
     private StateMachine create(GroupId group) {
         @Nullable StateMachine created = factory.open(group);
         if (created == null) {
             throw new IllegalStateException("the state machine factory returned null");
+        }
+        try {
+            Optional.ofNullable(node.guard).ifPresent(guard -> guard.check(group, created));
+        } catch (RuntimeException refused) {
+            code.run(OpenMachine.PLACE, created::close);
+            throw refused;
         }
         created.logTo(code.in(group));
         onOpen.accept(group, created);
@@ -539,15 +548,7 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private void restore(GroupId group, SnapshotMeta meta) {
         OpenMachine machine = machines.get(group);
         if (machine == null) {
-            machine =
-                    new OpenMachine(
-                            group,
-                            openOrDiscard(group),
-                            states,
-                            new HeldViews(() -> nowNanos),
-                            code.in(group),
-                            LogPosition.ZERO,
-                            0);
+            machine = newMachine(new Open(group, LogPosition.ZERO, 0), openOrDiscard(group));
             machines.put(group, machine);
             failed.remove(group);
             reopening.remove(group);
@@ -565,8 +566,8 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
     private StateMachine openOrDiscard(GroupId group) {
         try {
             return create(group);
-        } catch (StorageFull | GoneBack later) {
-            throw later;
+        } catch (StorageFull | GoneBack | StateGuard.ForeignState kept) {
+            throw kept;
         } catch (Exception unreadable) {
             log.warn("Old state of " + group + " is unreadable and discarded", unreadable);
             factory.discard(group);

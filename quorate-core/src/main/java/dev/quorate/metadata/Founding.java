@@ -272,11 +272,14 @@ public final class Founding {
 
     /// The first owner of a vShard in a cluster with these settings.
     public static GroupId firstOwner(VShardId vshard, Map<String, String> settings) {
+        return groupOf(vshard, firstGroups(settings));
+    }
+
+    /// How many data groups a cluster with these settings was founded with.
+    public static int firstGroups(Map<String, String> settings) {
         return ClusterSettings.COMPACT.equals(settings.get(ClusterSettings.FIRST_LAYOUT))
-                ? FIRST_GROUP
-                : groupOf(
-                        vshard,
-                        Integer.parseInt(settings.getOrDefault(ClusterSettings.GROUPS, "1")));
+                ? 1
+                : Integer.parseInt(settings.getOrDefault(ClusterSettings.GROUPS, "1"));
     }
 
     /// The first owner of a vShard in a cluster that is founded with this many data groups, and not

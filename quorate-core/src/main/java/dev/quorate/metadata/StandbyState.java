@@ -23,6 +23,9 @@ public record StandbyState(
     /// The setting with a sentence about the last promotion of this cluster.
     public static final String PROMOTED = "cluster.promoted";
 
+    /// The setting with the id of the cluster whose standby this one was at that promotion.
+    public static final String SOURCE = "cluster.promoted-from";
+
     /// A source stores a segment every ten minutes, also while it is idle.
     public static final long SILENCE_MICROS_MAX = 15 * 60_000_000L;
 

@@ -6,6 +6,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.MalformedBytes;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -86,5 +87,15 @@ public final class Services implements StateMachineFactory, ServiceHost {
         } catch (MalformedBytes _) {
             return UNKNOWN_VERSION;
         }
+    }
+
+    @Override
+    public boolean hasOwnRouting() {
+        return true;
+    }
+
+    @Override
+    public Optional<List<GroupId>> storedGroups() {
+        return Optional.of(List.of());
     }
 }

@@ -19,6 +19,13 @@ public sealed interface EntryResult {
         static final Moved PAUSED =
                 new Moved("the group refuses writes for a moment, for a backup; try again");
 
+        static Moved ofCommand(VShardId vshard) {
+            return new Moved(
+                    vshard
+                            + " is in another group, or is moving: a command runs only while one"
+                            + " group has all its vShards");
+        }
+
         static Moved of(VShardId vshard) {
             return new Moved(vshard + " is moving to another group, or has moved; try again");
         }

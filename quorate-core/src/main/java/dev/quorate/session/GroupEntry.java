@@ -20,6 +20,11 @@ public sealed interface GroupEntry {
         public Bytes command() {
             return SessionCommand.commandOf(payload);
         }
+
+        /// Null unless a leader has marked the write as checked (rule H1).
+        public @Nullable FirstShare share() {
+            return SessionCommand.shareOf(payload);
+        }
     }
 
     /// A step of a vShard's move, or of a restore.
@@ -45,7 +50,8 @@ public sealed interface GroupEntry {
         OfEntry prefix = prefixOf(payload);
         try {
             return switch (prefix) {
-                case SESSION_WRITE -> new SessionWrite(SessionCommand.keyOf(payload), payload);
+                case SESSION_WRITE, CHECKED_WRITE ->
+                        new SessionWrite(SessionCommand.keyOf(payload), payload);
                 case MOVE -> new Move(ShardChange.decode(payload));
                 case TRANSACTION -> new Transaction(TransactionEntry.decode(payload));
                 case CHECK -> new Check(CheckEntry.decode(payload));

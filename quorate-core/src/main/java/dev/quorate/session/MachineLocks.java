@@ -22,6 +22,7 @@ import dev.quorate.transaction.TransactionAnswer.Verdict;
 import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.transaction.TransactionEntry.Lock;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
@@ -256,6 +257,7 @@ public final class MachineLocks {
                             ? TransactionAnswer.of(Verdict.DONE)
                             : lost;
             case SlotQuery.KeptResult(Bytes name) -> keptResult(SessionKey.decode(name));
+case SlotQuery.SlotsOf _ -> lost;
         };
     }
 
@@ -306,10 +308,12 @@ public final class MachineLocks {
     }
 
     private Bytes value(Bytes query, QueryContext context) {
-        if (GroupQuery.decode(query)
-                instanceof GroupQuery.Slots(SlotQuery.KeptResult(Bytes name))) {
-            return keptResult(SessionKey.decode(name)).encode();
-        }
+        GroupQuery decoded = GroupQuery.decode(query);
+if (decoded instanceof GroupQuery.Slots(SlotQuery.KeptResult(Bytes name))) { return keptResult(SessionKey.decode(name)).encode(); }
+if (decoded instanceof GroupQuery.Slots(SlotQuery.SlotsOf(boolean isQuery, Bytes request))) {
+SlotSet slots = isQuery ? machine.slotsOfQuery(request) : machine.slotsOf(request);
+return slots.writeTo(new BytesWriter()).finish();
+}
         try {
             return Objects.requireNonNull(machine.query(query, context), "the reply to a query");
         } catch (NotYet waits) {

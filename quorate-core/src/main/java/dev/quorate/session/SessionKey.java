@@ -33,6 +33,13 @@ public record SessionKey(
     /// Added to the number of a write in a series; no session counts that far.
     private static final long IN_SERIES = 1L << 62;
 
+    /// The sequences from here to half of it hold the digest of a request. They lie between those
+    /// of fences and of decisions.
+    private static final long BOUND = -IN_SERIES;
+
+    /// Stands in a checked write that has no session.
+    static final SessionKey NONE = new SessionKey(NO_VSHARD, 0, 0, 0, 0);
+
     /// The key of a write whose result the client frees with an [Acknowledgement].
     ///
     /// @param number from 1 to [#NUMBER_MAX]
@@ -89,9 +96,26 @@ public record SessionKey(
                 nowMicros + RequestId.VALID_MICROS);
     }
 
+    /// This key of a [RequestId] or an idempotency key for one request only. A write with another
+    /// digest is refused while the result is kept. Needs cluster version 8.
+    public SessionKey boundTo(long digest) {
+        return new SessionKey(
+                vShard, clientHigh, clientLow, BOUND + (digest >>> 3), notAfterMicros);
+    }
+
+    /// Whether the key is from [#boundTo].
+    public boolean isBound() {
+        return unbound(sequence) != sequence;
+    }
+
+    /// A sequence without the digest of a request.
+    static long unbound(long sequence) {
+        return sequence >= BOUND && sequence < BOUND / 2 ? 0 : sequence;
+    }
+
     /// The key without the time limit: an attempt with another time limit is still the same write.
     public SessionKey identity() {
-        return new SessionKey(vShard, clientHigh, clientLow, sequence, 0);
+        return new SessionKey(vShard, clientHigh, clientLow, unbound(sequence), 0);
     }
 
     /// The key under which the home of an attempt keeps its decision (rule R28).
@@ -106,7 +130,7 @@ public record SessionKey(
 
     /// Whether the key is that of a [RequestId]; sessions count their writes from 1.
     public boolean hasRequestId() {
-        return sequence == 0;
+        return unbound(sequence) == 0;
     }
 
     /// Encodes the key as the name under which a state machine keeps the result.

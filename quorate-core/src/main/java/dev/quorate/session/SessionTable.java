@@ -52,14 +52,16 @@ public final class SessionTable {
             return other instanceof Row that
                     && clientHigh == that.clientHigh
                     && clientLow == that.clientLow
-                    && sequence == that.sequence
+                    && SessionKey.unbound(sequence) == SessionKey.unbound(that.sequence)
                     && vShard == that.vShard
                     && (notAfterMicros == that.notAfterMicros || !key().isFence());
         }
 
         @Override
         public int hashCode() {
-            return Long.hashCode((clientHigh * 31 + clientLow) * 0x9E3779B97F4A7C15L + sequence);
+            return Long.hashCode(
+                    (clientHigh * 31 + clientLow) * 0x9E3779B97F4A7C15L
+                            + SessionKey.unbound(sequence));
         }
     }
 
@@ -109,7 +111,9 @@ public final class SessionTable {
     /// Creates the table from the results that a state machine has kept.
     public SessionTable(List<Remembered> kept) {
         for (Remembered row : kept) {
-            if (!ShardRow.isOne(row.name()) && !LockRows.isOne(row.name())) {
+            if (!ShardRow.isOne(row.name())
+                    && !LockRows.isOne(row.name())
+                    && !StateOwner.isOne(row.name())) {
                 put(SessionKey.decode(row.name()), row.result());
             }
         }
@@ -238,6 +242,12 @@ public final class SessionTable {
     /// Whether this write was applied before. Call [#expire] for the same log time first.
     public boolean contains(SessionKey key) {
         return find(key) != null;
+    }
+
+    /// Whether the write's idempotency key has the result of another request.
+    boolean isReused(SessionKey key) {
+        Row first = key.isBound() ? find(key) : null;
+        return first != null && first.key().isBound() && first.sequence != key.sequence();
     }
 
     /// The result of an applied write; null while it is being applied in the same batch.

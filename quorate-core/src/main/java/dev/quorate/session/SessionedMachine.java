@@ -17,6 +17,7 @@ import dev.quorate.shard.ShardTable;
 import dev.quorate.shard.Tick;
 import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.MarkedCause;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -57,6 +58,8 @@ public final class SessionedMachine {
     private List<Bytes> forget = new ArrayList<>();
     private long appliedIndex;
     private long movedIndex;
+    private @Nullable StateOwner owner;
+    private List<StateOwner.Mark> ownerMarks = List.of();
 
     // the entries of the current call, the number of those taken, and the results so far
     private List<Entry> entries = List.of();
@@ -79,6 +82,7 @@ public final class SessionedMachine {
         List<Remembered> kept = machine.remembered();
         sessions = new SessionTable(kept);
         shards = new ShardTable(kept);
+        ownerMarks = StateOwner.marksIn(kept);
         locks =
                 machine instanceof TransactionalStateMachine able
                         ? new MachineLocks(able, kept, sessions, shards)
@@ -88,6 +92,21 @@ public final class SessionedMachine {
     /// The locks of transactions; null if the machine supports none.
     public @Nullable MachineLocks locks() {
         return locks;
+    }
+
+    /// Lets the next tick store the replica's identity in the state, unless it has it (rule H2).
+    public void ownedBy(StateOwner replica) {
+        owner = replica;
+    }
+
+    /// Whether the layer itself needs a tick: to remove a vShard's data, or to store the identity.
+    public boolean needsTick() {
+        return shards.unclean() != null || lacksOwner();
+    }
+
+    private boolean lacksOwner() {
+        return owner != null
+                && (ownerMarks.size() != 1 || !ownerMarks.getFirst().owner().equals(owner));
     }
 
     /// Sets the observer.
@@ -112,7 +131,7 @@ public final class SessionedMachine {
 
     /// The log time at which the machine needs a tick, or [Long#MAX_VALUE].
     public long tickAtMicros() {
-        return shards.unclean() == null ? machine.tickAtMicros() : 0;
+        return needsTick() ? 0 : machine.tickAtMicros();
     }
 
     /// The vShards that have moved or are moving.
@@ -259,8 +278,10 @@ public final class SessionedMachine {
 
     private void sessionEntry(Entry entry, GroupEntry content, Batch batch) {
         switch (content) {
-            case GroupEntry.SessionWrite write ->
-                    sessionCommand(entry, new SessionCommand(write.key(), write.command()), batch);
+            case GroupEntry.SessionWrite write
+                    when write.key().equals(SessionKey.NONE) && write.share() != null ->
+                    firstAttempt(entry, write, batch);
+            case GroupEntry.SessionWrite write -> sessionCommand(entry, write, batch);
             case GroupEntry.Move(ShardChange change) -> shardChange(entry, change, batch);
             case GroupEntry.Transaction(TransactionEntry step) -> transaction(entry, step, batch);
             case GroupEntry.Acknowledge(Acknowledgement upTo) -> acknowledge(entry, upTo, batch);
@@ -303,7 +324,7 @@ public final class SessionedMachine {
                 refusal(
                         entry,
                         entry.payload(),
-                        shards.isEmpty() ? null : notWritable(entry.payload()));
+                        shards.isEmpty() ? null : shards.notWritable(vshardsOf(entry.payload())));
         if (refusal != null) {
             batch.result(refusal);
             return;
@@ -328,12 +349,6 @@ public final class SessionedMachine {
         return locks == null ? null : locks.admit(command);
     }
 
-    private @Nullable VShardId notWritable(Bytes command) {
-        return machine instanceof ShardedStateMachine sharded
-                ? shards.notWritable(sharded.vshardsOf(command))
-                : null;
-    }
-
     /// Passes on a tick, or uses it to remove data of a vShard that was given away.
     private void tick(Entry entry, Batch batch) {
         ShardRow unclean = shards.unclean();
@@ -348,10 +363,17 @@ public final class SessionedMachine {
                 };
         if (unclean == null || !cleansUp || !(machine instanceof ShardedStateMachine sharded)) {
             forget.addAll(shards.changed());
-            batch.tick(entry);
+            batch.tick(entry, lacksOwner() ? markOwner(entry) : null);
         } else {
             batch.shard(entry, sharded.removing(unclean.vshard()), shards.remove(unclean));
         }
+    }
+
+    /// Replaces the identity, which a snapshot may have brought from another replica.
+    private Bytes markOwner(Entry tick) {
+        ownerMarks.forEach(old -> forget.add(old.name()));
+        ownerMarks = List.of(new StateOwner.Mark(Objects.requireNonNull(owner), tick.index()));
+        return ownerMarks.getFirst().name();
     }
 
     private void shardChange(Entry entry, ShardChange change, Batch batch) {
@@ -401,7 +423,7 @@ public final class SessionedMachine {
         batch.shard(entry, command, decision);
     }
 
-    private void sessionCommand(Entry entry, SessionCommand write, Batch batch) {
+    private void sessionCommand(Entry entry, GroupEntry.SessionWrite write, Batch batch) {
         SessionKey key = write.key();
         long leftMicros = key.notAfterMicros() - entry.stampMicros();
         if (leftMicros < 0) {
@@ -414,6 +436,8 @@ public final class SessionedMachine {
                     Code.INVALID,
                     "the write asks to keep its result for %d µs; the maximum is %d µs"
                             .formatted(leftMicros, SessionTable.WINDOW_MICROS_MAX));
+        } else if (sessions.isReused(key)) {
+            batch.refuse(Code.INVALID, MarkedCause.KEY_REUSED.marker() + ": use a new key");
         } else if (sessions.contains(key)) {
             batch.repeat(key);
         } else if (sessions.isAcknowledged(key)) {
@@ -421,31 +445,50 @@ public final class SessionedMachine {
                     Code.EXPIRED,
                     "the client has acknowledged this write, so this copy was not applied");
         } else {
-            EntryResult refusal =
-                    refusal(entry, write.command(), shards.isEmpty() ? null : notWritable(write));
-            if (refusal == null) {
-                forget.addAll(shards.changed(vshardsOf(write)));
-                sessions.begin(key);
-                batch.command(entry, write.command(), key);
-            } else {
-                batch.result(refusal);
-            }
+            firstAttempt(entry, write, batch);
         }
     }
 
-    private @Nullable VShardId notWritable(SessionCommand write) {
-        return shards.notWritable(vshardsOf(write));
+    /// Applies a write that has no kept result, if the group has all its vShards (rule H1).
+    private void firstAttempt(Entry entry, GroupEntry.SessionWrite write, Batch batch) {
+        SessionKey key = write.key();
+        Bytes command = write.command();
+        FirstShare share = write.share();
+        boolean isPlain = share != null && key.equals(SessionKey.NONE);
+        List<VShardId> routed = isPlain ? List.of() : routedVShards(key, command);
+        List<VShardId> named = share == null ? List.of() : vshardsOf(command);
+        VShardId absent = share == null ? null : shards.notWritable(named, share::includes);
+        EntryResult refusal =
+                absent == null
+                        ? refusal(entry, command, shards.notWritable(routed))
+                        : EntryResult.Moved.ofCommand(absent);
+        if (refusal != null) {
+            batch.result(refusal);
+            return;
+        }
+        if (shards.hasMarks()) {
+            forget.addAll(shards.changed(routed));
+            forget.addAll(shards.changed(named));
+        }
+        if (!isPlain) {
+            sessions.begin(key);
+        }
+        batch.command(entry, command, isPlain ? null : key);
     }
 
     /// An effect over several slots names the vShard of its key, and others (rule G4).
-    private List<VShardId> vshardsOf(SessionCommand write) {
-        int vshard = write.key().vShard();
-        boolean namesOthers = hasEffects && EffectCommands.hasSeveralSlots(write.command());
+    private List<VShardId> routedVShards(SessionKey key, Bytes command) {
+        int vshard = key.vShard();
+        boolean namesOthers = hasEffects && EffectCommands.hasSeveralSlots(command);
         if (vshard >= 0 && vshard < VShardId.COUNT && !namesOthers) {
             return List.of(new VShardId(vshard));
         }
+        return vshardsOf(command);
+    }
+
+    private List<VShardId> vshardsOf(Bytes command) {
         return machine instanceof ShardedStateMachine sharded
-                ? sharded.vshardsOf(write.command())
+                ? sharded.vshardsOf(command)
                 : List.of();
     }
 
@@ -492,8 +535,8 @@ public final class SessionedMachine {
             add(entry, command, key == null ? null : key.encode());
         }
 
-        void tick(Entry entry) {
-            add(entry, Bytes.EMPTY, null);
+        void tick(Entry entry, @Nullable Bytes rememberAs) {
+            add(entry, Bytes.EMPTY, rememberAs);
         }
 
         /// Adds the only command of this batch, which changes the owner or the data of a vShard.

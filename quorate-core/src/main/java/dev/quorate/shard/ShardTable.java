@@ -130,6 +130,18 @@ public final class ShardTable {
         return null;
     }
 
+    /// Like [#notWritable(List)], but also a vShard that the group has never owned.
+    public @Nullable VShardId notWritable(
+            List<VShardId> vshards, Predicate<VShardId> isFirstOwner) {
+        for (VShardId vshard : vshards) {
+            ShardRow row = row(vshard);
+            if (row == null ? !isFirstOwner.test(vshard) : row.state() != OWNED) {
+                return vshard;
+            }
+        }
+        return null;
+    }
+
     /// The mark of a vShard; null if it has none.
     public @Nullable ShardRow markOf(VShardId vshard) {
         return marks.get(vshard);

@@ -26,6 +26,10 @@ public sealed interface SlotQuery {
     /// result, `LOST` for none, and `OVER` if the id has expired.
     record KeptResult(Bytes name) implements SlotQuery {}
 
+    /// One of the queries under a grant: the slots that the machine names for a command or a query,
+    /// as a [SlotSet] (rule H1). Needs cluster version 8.
+    record SlotsOf(boolean isQuery, Bytes request) implements SlotQuery {}
+
     /// What an [Observe] has found. Timers name no slots, so the queries are repeated if one was
     /// due.
     ///
@@ -70,13 +74,14 @@ public sealed interface SlotQuery {
                 }
             }
             case KeptResult q -> out.u8(3).bytes(q.name);
+case SlotsOf q -> out.u8(4).u8(q.isQuery ? 1 : 0).bytes(q.request);
         }
         return out;
     }
 
     /// Reads what [#writeTo] wrote.
     static SlotQuery read(BytesReader in) {
-        return switch (in.below(4)) {
+        return switch (in.below(5)) {
             case 0 -> new UnderGrant(GrantId.read(in), in.list());
             case 1 -> new Observe(SlotSet.read(in), in.list());
             case 2 -> {
@@ -88,7 +93,8 @@ public sealed interface SlotQuery {
                 }
                 yield new Confirm(all);
             }
-            default -> new KeptResult(in.bytes());
+            case 3 -> new KeptResult(in.bytes());
+default -> new SlotsOf(in.below(2) == 1, in.bytes());
         };
     }
 }

@@ -187,9 +187,13 @@ public enum ClusterFeature {
     /// Standby clusters, hand-overs, and segments that carry the metadata which a standby needs.
     STANDBYS(ClusterVersion.V7),
 
-    /// Session writes that are checked against all vShards of their command. Before, only the
-    /// vShard of their key is checked.
+    /// Writes that are checked against all vShards of their command. Before, a session write is
+    /// checked only against that of its key, and any write only against vShards that have moved.
     ALL_VSHARDS_CHECKED(ClusterVersion.V8),
+
+    /// Identities in the stored states of all replicas. Before, a replica of an earlier release may
+    /// have applied the tick that stores them.
+    STATE_OWNERS(ClusterVersion.V8),
 
     /// Idempotency keys of services that belong to one request. Before, another request gets the
     /// first one's reply.

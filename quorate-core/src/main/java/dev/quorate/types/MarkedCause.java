@@ -19,6 +19,9 @@ public enum MarkedCause {
     /// The quota of sequences is used up.
     SEQUENCES_FULL("Drop unused sequences with sequences().drop."),
 
+    /// An idempotency key or a request id has the result of another request.
+    KEY_REUSED("the idempotency key was used for another request"),
+
     /// The cluster is a standby.
     STANDBY("this cluster is a standby, "),
 

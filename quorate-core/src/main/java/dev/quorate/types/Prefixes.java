@@ -16,7 +16,8 @@ public final class Prefixes {
         MOVE(2),
         CHECK(3),
         TRANSACTION(5),
-        ACKNOWLEDGEMENT(6);
+        ACKNOWLEDGEMENT(6),
+        CHECKED_WRITE(7);
 
         private static final List<OfEntry> ALL = List.of(values());
         private final int code;

@@ -143,6 +143,16 @@ public final class KvStateMachines
     }
 
     @Override
+    public boolean hasOwnRouting() {
+        return true;
+    }
+
+    @Override
+    public Optional<List<GroupId>> storedGroups() {
+        return Optional.of(storage.groups());
+    }
+
+    @Override
     public void keepOnly(List<GroupId> hosted) {
         storage.keepOnly(hosted);
     }

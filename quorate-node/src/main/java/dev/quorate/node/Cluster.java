@@ -55,6 +55,13 @@ public interface Cluster {
         return closed == null ? ClusterRole.ACTIVE : closed.role();
     }
 
+    /// The id of the cluster whose standby this one is, or was until its promotion; empty for none.
+    ///
+    /// @hidden
+    default String source() {
+        return "";
+    }
+
     /// Time and timers for code that retries requests to this cluster.
     default Scheduler scheduler() {
         return Scheduler.system();

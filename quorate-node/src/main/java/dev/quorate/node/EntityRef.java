@@ -17,7 +17,11 @@ import dev.quorate.node.boundary.HandlerScope;
 import dev.quorate.node.call.EntityCall;
 import dev.quorate.node.call.Outcomes;
 import dev.quorate.service.Change;
+import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.Hash64;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
@@ -38,7 +42,6 @@ import org.jspecify.annotations.Nullable;
 /// - a [RejectedException] if the cluster has not applied this call, and never will;
 /// - an [UnknownException] if that is not known. With [#once(String)] the call may be repeated.
 public final class EntityRef implements Recipient {
-    private static final Duration KEPT_MAX = Duration.ofDays(3_660);
 
     private final EntityClient client;
     private final Entity<?> type;
@@ -98,10 +101,7 @@ public final class EntityRef implements Recipient {
     ///
     /// @param kept how long the result stays on disk; from a second to ten years
     public EntityRef once(String idempotencyKey, Duration kept) {
-        if (kept.toSeconds() < 1 || kept.compareTo(KEPT_MAX) > 0) {
-            throw new IllegalArgumentException(
-                    "a result is kept between a second and ten years: " + kept);
-        }
+
         return with(
                 new Options(
                         options.limit,
@@ -111,7 +111,7 @@ public final class EntityRef implements Recipient {
     }
 
     /// Applies a write once for all calls with this id, while it is valid; see
-    /// [Shards#newRequestId].
+    /// [Shards#newRequestId]. With another message they fail with `KEY_REUSED`.
     public EntityRef once(RequestId id) {
         return with(new Options(options.limit, options.level, id, null));
     }
@@ -155,7 +155,8 @@ public final class EntityRef implements Recipient {
                             Bytes entry = client.encode(call.request());
                             return id == null
                                     ? client.session.submit(vshard, entry, left)
-                                    : client.session.submitOnce(id, vshard, entry, left);
+                                    : client.session.submitOnce(
+                                            keyOf(id, vshard, call.request()), entry, left);
                         },
                         // an earlier call with the id may have been applied through another node
                         refusal -> id == null ? refusal : new Outcome.Unknown(refusal.sentence()));
@@ -231,5 +232,15 @@ public final class EntityRef implements Recipient {
     @Override
     public String toString() {
         return type + " " + key;
+    }
+
+    private SessionKey keyOf(RequestId id, VShardId vshard, EntityRequest.Call call) {
+        SessionKey shared = SessionKey.of(id, vshard);
+        if (!ClusterFeature.BOUND_IDEMPOTENCY_KEYS.isIn(client.cluster.version())) {
+            return shared;
+        }
+        BytesWriter name =
+                new BytesWriter().text(call.type()).text(call.key()).text(call.message());
+        return shared.boundTo(Hash64.of(Hash64.of(name.finish()), call.payload()));
     }
 }

@@ -110,6 +110,11 @@ final class LocalShards implements Shards, NodeBoundary.Owner, TransactionRunner
     }
 
     @Override
+    public int clusterVersion() {
+        return view.version();
+    }
+
+    @Override
     public Shards withoutRetries() {
         return new LocalShards(gateway, view, load, transactions, /* retries= */ false);
     }

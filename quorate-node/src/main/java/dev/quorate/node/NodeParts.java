@@ -9,6 +9,7 @@ import dev.quorate.core.NodeEffect.ForMetadata;
 import dev.quorate.core.NodeInput;
 import dev.quorate.lane.JournalWorker;
 import dev.quorate.lane.MetadataWorker;
+import dev.quorate.lane.StateGuard;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
@@ -143,6 +144,7 @@ final class NodeParts {
         drain = start.drain();
         directory = start.directory();
         adapter = new LinkAdapter(mailbox, traces, start.network().offered());
+        StateGuard guard = start.checkStates(factory, opened.journal(), boundary.code());
         Begun begun = start.begin(opened.journal());
         catalog = begun.catalog();
         health.move(firstState(begun));
@@ -152,16 +154,18 @@ final class NodeParts {
         copyGuard = start.copyGuard();
         identityWatch = start.identityWatch(port);
         NodeRegistration registration = start.registration(catalog, port);
-        NodeCore core = start.core(begun);
+        NodeCore core = start.core(begun, factory);
         core.commandVersions(command -> versionOf(factory, command));
 
         journalForces = opened.forces();
         var journalLog = LaneLogger.of(JournalWorker.class);
-        journal = new JournalWorker(opened.journal(), begun.hosted(), mailbox, journalLog);
+        journal =
+                new JournalWorker(
+                        opened.journal(), guard.following(begun.hosted()), mailbox, journalLog);
         Lane<List<ForJournal>> journalLane = Lane.start("quorate-journal", journal, opened::close);
         subsystems.handedOver(Subsystem.of("journal", List.of(), STOP_WAIT, journalLane::close));
         Snapshots snapshots = startSnapshots(start, begun, transfer);
-        machines = startMachines(start, begun, factory, snapshots);
+        machines = startMachines(start, begun, factory, guard, snapshots);
         factory.reserveUser().ifPresent(user -> keepReserve(start, core, user));
         start.guardDeployments(begun, factory, core, machines);
         serviceBudget = budgetOf(start.serviceMeter());
@@ -293,7 +297,11 @@ final class NodeParts {
     }
 
     private ApplyLanes startMachines(
-            NodeStart start, Begun begun, StateMachineFactory factory, Snapshots snapshots) {
+            NodeStart start,
+            Begun begun,
+            StateMachineFactory factory,
+            StateGuard guard,
+            Snapshots snapshots) {
         SavedStates states = start.openStates(begun);
         ReplacedStateFiles replaced = new ReplacedStateFiles(directory);
         subsystems.started(
@@ -311,6 +319,7 @@ final class NodeParts {
                 start.machines(
                         begun,
                         factory,
+                        guard,
                         snapshots,
                         states.files(),
                         replaced,

@@ -12,6 +12,7 @@ import dev.quorate.entity.HandlerCode;
 import dev.quorate.lane.CheckResources;
 import dev.quorate.lane.ReplacedStates;
 import dev.quorate.lane.SnapshotExchange;
+import dev.quorate.lane.StateGuard;
 import dev.quorate.lane.StateStore;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.node.address.Addresses;
@@ -43,6 +44,7 @@ import dev.quorate.node.snapshot.OpenSnapshots;
 import dev.quorate.node.snapshot.SavedStates;
 import dev.quorate.placement.PlacementOptions;
 import dev.quorate.service.ServiceHost;
+import dev.quorate.service.Services;
 import dev.quorate.storage.Journal;
 import dev.quorate.transport.BulkOptions;
 import dev.quorate.transport.IssuerStore;
@@ -61,6 +63,7 @@ import dev.quorate.types.NodeId;
 import dev.quorate.wire.PeerMessage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -141,6 +144,41 @@ final class NodeStart {
                 config.journal().options(decision.cluster(), decision.self()));
     }
 
+    /// Checks the stored states, before the start changes any file (rule H2).
+    ///
+    /// @throws StartRefused if one is not this node's
+    StateGuard checkStates(StateMachineFactory factory, Journal journal, UserCode code) {
+        StateGuard guard =
+                new StateGuard(
+                        decision.cluster(),
+                        journal.recovered(),
+                        directory.endedGroups(decision, journal));
+        requireOwn(guard, config, factory, code);
+        return guard;
+    }
+
+    /// Like [#checkStates], before a node with an empty directory founds or joins a cluster.
+    static void requireNoState(QuorateConfig config, StateMachineFactory factory) {
+        if (!(factory instanceof EntityHost.Unopened unopened)) {
+            StateGuard guard = new StateGuard(new ClusterId(0, 0), List.of(), List.of());
+            requireOwn(guard, config, factory, UserCode.UNREPORTED);
+        } else if (Files.isDirectory(new NodeDirectory(config.directory()).data())) {
+            try (EntityHost host = unopened.openFor(config)) {
+                requireNoState(config, host);
+            }
+        }
+    }
+
+    private static void requireOwn(
+            StateGuard guard, QuorateConfig config, StateMachineFactory factory, UserCode code) {
+        try {
+            guard.checkAll(factory, code);
+        } catch (StateGuard.ForeignState foreign) {
+            throw new StartRefused(
+                    "the node in " + config.directory() + " cannot start: " + foreign.getMessage());
+        }
+    }
+
     NodeDirectory.Begun begin(Journal journal) {
         renewIdentity();
         JournalPosition end = journal.end();
@@ -150,7 +188,7 @@ final class NodeStart {
         return begun;
     }
 
-    NodeCore core(NodeDirectory.Begun begun) {
+    NodeCore core(NodeDirectory.Begun begun, StateMachineFactory factory) {
         Bytes founding = begun.catalog().founding();
         NodeConfig nodeConfig =
                 new NodeConfig(
@@ -172,6 +210,7 @@ final class NodeStart {
                         begun.gone(),
                         begun.lost(),
                         directory.metadata().load());
+        core.checkVShards(begun.catalog().clusterVersion(), factory.hasOwnRouting());
         core.compareStatesEvery(config.checkInterval());
         core.limitBatches(
                 new BatchLimits(config.batchWait().toNanos(), BatchLimits.DEFAULT.loadMin()));
@@ -230,23 +269,31 @@ final class NodeStart {
     ApplyLanes machines(
             NodeDirectory.Begun begun,
             StateMachineFactory factory,
+            StateGuard guard,
             SnapshotExchange snapshots,
             StateStore states,
             ReplacedStates replaced,
             Mailbox mailbox,
             UserCode code) {
-        factory.keepOnly(groups(begun));
-        code.clearInterrupt("keepOnly of the factory");
-        return ApplyLanes.start(
-                code,
-                factory,
-                snapshots,
-                states,
-                new CheckResources(config.checkBytesPerSecond(), replaced),
-                config.apply().lanes(),
-                config.apply().flushEvery(),
-                mailbox::postResult,
-                mailbox::announceResults);
+        if (guard.mayCleanUp(factory)) {
+            factory.keepOnly(groups(begun));
+            code.clearInterrupt("keepOnly of the factory");
+        }
+        ApplyLanes lanes =
+                ApplyLanes.start(
+                        code,
+                        factory,
+                        snapshots,
+                        states,
+                        new CheckResources(config.checkBytesPerSecond(), replaced),
+                        config.apply().lanes(),
+                        config.apply().flushEvery(),
+                        mailbox::postResult,
+                        mailbox::announceResults);
+        if (!(factory instanceof Services)) { // only the node's directory has their states
+            lanes.guardStates(guard);
+        }
+        return lanes;
     }
 
     /// Opens the links; a node without a links address gets [DisabledLinks].

@@ -113,6 +113,9 @@ public final class PendingNode implements AutoCloseable {
     private void run(
             QuorateConfig config, StateMachineFactory machines, @Nullable Procedures procedures) {
         try {
+            if (firstStart.isNeeded()) {
+                NodeStart.requireNoState(config, machines);
+            }
             if (firstStart.run()) {
                 startNode(config, machines, procedures);
             }

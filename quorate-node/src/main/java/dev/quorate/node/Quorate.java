@@ -238,6 +238,7 @@ public final class Quorate implements Cluster, AutoCloseable {
     static void prepareSingle(QuorateConfig config, StateMachineFactory factory) {
         Path directory = config.directory();
         if (new NodeDirectory(directory).isBlank()) {
+            NodeStart.requireNoState(config, factory);
             Map<String, String> settings = Map.of("journal.segment", SINGLE_SEGMENT);
             Founder self = new Founder(directory, "", "", "", settings);
             try {
@@ -313,6 +314,11 @@ public final class Quorate implements Cluster, AutoCloseable {
     }
 
     @Override
+    public String source() {
+        return parts.groupZero().source();
+    }
+
+    @Override
     public Shards shards() {
         return shards;
     }
@@ -367,6 +373,11 @@ public final class Quorate implements Cluster, AutoCloseable {
             @Override
             public @Nullable ClosedState closed() {
                 return Quorate.this.closed();
+            }
+
+            @Override
+            public String source() {
+                return Quorate.this.source();
             }
 
             @Override

@@ -17,6 +17,7 @@ import dev.quorate.service.ServiceEvent;
 import dev.quorate.service.ServiceRequest;
 import dev.quorate.service.SnapshotQuery;
 import dev.quorate.service.WatchQuery;
+import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.RequestId;
@@ -92,7 +93,8 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     }
 
     /// Lets [#write] apply a command once for all calls with the same key and this idempotency key,
-    /// for half an hour. Later calls get the first answer, whatever their command is.
+    /// for half an hour. Later calls get the first answer. With another command they fail with an
+    /// [dev.quorate.entity.EntityException] of the kind `KEY_REUSED`.
     public ServiceClient<C, Q, A> once(String idempotencyKey) {
         String checked = EntityRequest.Once.of(idempotencyKey, EntityRequest.Once.KEPT).key();
         return new ServiceClient<>(service, node, session, limit, checked);
@@ -126,6 +128,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
                                         : session.attempt(
                                                 requests.keyOf(
                                                         key,
+                                                        command,
                                                         idempotencyKey,
                                                         node.scheduler().wallMicros()),
                                                 vshard(key),
@@ -136,7 +139,8 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
     }
 
     /// Applies a command once, however often and by whichever process it is sent with this id:
-    /// store the id first, and repeat the call after a crash.
+    /// store the id first, and repeat the call after a crash. Another command fails as with
+    /// [#once].
     public A writeOnce(RequestId id, String key, C command) {
         return await(writeOnceAsync(id, key, command));
     }
@@ -148,7 +152,12 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
                         key,
                         command,
                         limit,
-                        (entry, left) -> session.submitOnce(id, vshard(key), entry, left),
+                        (entry, left) ->
+                                session.submitOnce(
+                                        requests.bound(
+                                                SessionKey.of(id, vshard(key)), key, command),
+                                        entry,
+                                        left),
                         // an earlier call may have been applied through another node
                         refusal -> new Outcome.Unknown(refusal.sentence()));
         return GivingUp.on(asked, asked.thenApply(this::result));

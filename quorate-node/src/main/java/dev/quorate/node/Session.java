@@ -10,7 +10,6 @@ import dev.quorate.session.SessionKey;
 import dev.quorate.session.WriteAttempts;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
-import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -110,9 +109,8 @@ public final class Session {
     ///
     /// @param limit how long this call tries
     /// @return the outcome; never fails
-    CompletableFuture<Outcome> submitOnce(
-            RequestId id, VShardId vshard, Bytes command, Duration limit) {
-        return send(SessionKey.of(id, vshard), vshard, command, limit, /* isShared= */ true);
+    CompletableFuture<Outcome> submitOnce(SessionKey id, Bytes command, Duration limit) {
+        return send(id, new VShardId(id.vShard()), command, limit, /* isShared= */ true);
     }
 
     /// Sends one attempt of a client that has chosen the key. A rejection concerns only this

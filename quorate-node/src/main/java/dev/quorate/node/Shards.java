@@ -5,7 +5,10 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.call.Outcomes;
 import dev.quorate.query.Receipt;
+import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.Hash64;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
@@ -74,6 +77,13 @@ public interface Shards {
         return this;
     }
 
+    /// The cluster version, as far as this node has applied it.
+    ///
+    /// @hidden
+    default int clusterVersion() {
+        return 1;
+    }
+
     /// Whether requests are accepted: false once the node stops.
     boolean isOpen();
 
@@ -100,12 +110,16 @@ public interface Shards {
     /// with this id: for clients that store the id first, and repeat the write after a crash.
     ///
     /// @return the state machine's answer to the first attempt that was applied; fails with
-    ///   [RejectedException] or [UnknownException], after which the call may be repeated
+    ///   [RejectedException] or [UnknownException], after which the call may be repeated. Another
+    ///   command with this id fails with a [dev.quorate.entity.EntityException] of the kind
+    ///   `KEY_REUSED`
     default CompletableFuture<byte[]> writeOnce(RequestId id, byte[] key, byte[] command) {
-        CompletableFuture<Outcome> asked =
-                session()
-                        .submitOnce(
-                                id, KeySlot.vshardOf(key), Bytes.copyOf(command), DEFAULT_DEADLINE);
+        Bytes entry = Bytes.copyOf(command);
+        SessionKey shared = SessionKey.of(id, KeySlot.vshardOf(key));
+        if (ClusterFeature.BOUND_IDEMPOTENCY_KEYS.isIn(clusterVersion())) {
+            shared = shared.boundTo(Hash64.of(entry));
+        }
+        CompletableFuture<Outcome> asked = session().submitOnce(shared, entry, DEFAULT_DEADLINE);
         return GivingUp.on(asked, asked.thenApply(Shards::result));
     }
 

@@ -386,6 +386,8 @@ public final class StateRestore {
                                 List.of(
                                         new RestoreStep(standby.restore().at(Stage.DONE)),
                                         new MetadataEntry.SetClusterSetting(
+                                                StandbyState.SOURCE, standby.source().cluster()),
+                                        new MetadataEntry.SetClusterSetting(
                                                 StandbyState.PROMOTED, sentence))));
     }
 

@@ -149,6 +149,11 @@ public final class SteppedNode implements Cluster {
     }
 
     @Override
+    public String source() {
+        return zero.source();
+    }
+
+    @Override
     public Shards shards() {
         return shards;
     }

@@ -37,7 +37,8 @@ public interface Transaction {
             Service<C, Q, A> service, String key, C command);
 
     /// Buffers a command of a [dev.quorate.api.TransactionalStateMachine] until the commit. It must
-    /// concern only the slot of `key`, and must not refuse.
+    /// not refuse. If it names other slots than those that were locked in one entry with that of
+    /// `key`, the transaction fails with an [IllegalArgumentException].
     void write(byte[] key, byte[] command);
 
     /// Like [#write(byte[], byte[])], with a key in UTF-8.

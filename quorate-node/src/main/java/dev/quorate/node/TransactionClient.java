@@ -4,6 +4,8 @@ import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.body.TransactionCalls;
 import dev.quorate.node.call.view.SnapshotQueue;
 import dev.quorate.service.Codec;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.Hash64;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.Unicode;
@@ -53,20 +55,24 @@ public final class TransactionClient {
     private final SnapshotQueue snapshots;
     private final Duration limit;
     private final Duration snapshotLimit;
+    private final @Nullable Duration kept;
 
     TransactionClient(ClientNode node) {
         this(
                 new TransactionCalls(node),
                 new SnapshotQueue(node),
                 Shards.DEFAULT_DEADLINE,
-                SNAPSHOT_DEADLINE);
+                SNAPSHOT_DEADLINE,
+                /* kept= */ null);
     }
 
     private TransactionClient(
             TransactionCalls calls,
             SnapshotQueue snapshots,
             Duration limit,
-            Duration snapshotLimit) {
+            Duration snapshotLimit,
+            @Nullable Duration kept) {
+        this.kept = kept;
         this.calls = calls;
         this.snapshots = snapshots;
         this.limit = limit;
@@ -79,7 +85,15 @@ public final class TransactionClient {
     /// @param deadline for all runs of a body together; at most half an hour
     public TransactionClient withDeadline(Duration deadline) {
         Session.requireLimit(deadline);
-        return new TransactionClient(calls, snapshots, deadline, deadline);
+        return new TransactionClient(calls, snapshots, deadline, deadline, kept);
+    }
+
+    /// The same client with another time than a day for the results of idempotency keys.
+    ///
+    /// @param time from a second to ten years. Without entities, a transaction is refused if that
+    ///   is more than half an hour
+    public TransactionClient keepingResults(Duration time) {
+        return new TransactionClient(calls, snapshots, limit, snapshotLimit, time);
     }
 
     /// Locks the keys, runs the body, and commits all its writes; none if it throws.
@@ -103,7 +117,8 @@ public final class TransactionClient {
     }
 
     /// Commits once, however often and by whichever process it is called with this id and the same
-    /// first key. Later calls get the first result or refusal. Retry after an [UnknownException].
+    /// first key. Later calls get the first result or refusal, or `KEY_REUSED` if their further
+    /// keys differ. Retry after an [UnknownException].
     ///
     /// Exceptions of the body other than refusals are not kept. Wrap a generic result in a record.
     ///
@@ -118,16 +133,44 @@ public final class TransactionClient {
     }
 
     /// Commits once for all calls with the caller's own key, such as an HTTP `Idempotency-Key`.
-    /// Later calls get the first result or refusal, whatever their body is. With entities the
-    /// result is kept for a day, also in backups; otherwise for half an hour. Needs cluster version
-    /// 6.
+    /// Later calls get the first result or refusal. With other `keys` they fail with a
+    /// [dev.quorate.entity.EntityException] of the kind `KEY_REUSED`. Bodies cannot be compared, so
+    /// pass the request itself if it has further content, such as an amount.
+    ///
+    /// With entities the result is kept for a day, or as [#keepingResults] says, also in backups;
+    /// otherwise for half an hour. Needs cluster version 6.
     @SuppressWarnings("unchecked") // the codec was made from this class
     public <R extends @Nullable Object> R transactOnce(
             String idempotencyKey,
             List<String> keys,
             Class<@NonNull R> result,
             Function<Transaction, R> body) {
-        return calls.runOnce(idempotencyKey, utf8(keys), (Codec<R>) JSON.get(result), body, limit);
+        List<byte[]> encoded = utf8(keys);
+        return calls.runOnce(
+                idempotencyKey,
+                kept,
+                TransactionCalls.digestOf(encoded),
+                encoded,
+                (Codec<R>) JSON.get(result),
+                body,
+                limit);
+    }
+
+    /// Like [#transactOnce(String, List, Class, Function)], but a later call fails with
+    /// `KEY_REUSED` if its request is another one, whatever its keys are.
+    ///
+    /// @param request what the caller was asked to do, such as a record; compared as [Json]
+    @SuppressWarnings("unchecked") // the codecs were made from these classes
+    public <R extends @Nullable Object> R transactOnce(
+            String idempotencyKey,
+            Object request,
+            List<String> keys,
+            Class<@NonNull R> result,
+            Function<Transaction, R> body) {
+        Bytes json = ((Codec<Object>) JSON.get(request.getClass())).encodeRequest(request);
+        long digest = Hash64.of(Hash64.of(Bytes.utf8(request.getClass().getSimpleName())), json);
+        return calls.runOnce(
+                idempotencyKey, kept, digest, utf8(keys), (Codec<R>) JSON.get(result), body, limit);
     }
 
     /// Like [#transactOnce(RequestId, List, Class, Function)], with another format of the result,

@@ -50,4 +50,11 @@ public interface SimApplication {
 
     /// A process has crashed.
     void crashed(NodeId node);
+
+    /// Whether the states get identities (rule H2). Their hashes must then leave those out.
+    ///
+    /// @hidden
+    default boolean keepsOwners() {
+        return false;
+    }
 }

@@ -112,6 +112,11 @@ public final class SimCluster {
         public int versionOf(Bytes command, int build) {
             return application.versionOf(command);
         }
+
+        @Override
+        public boolean keepsOwners() {
+            return application.keepsOwners();
+        }
     }
 
     private World world() {

@@ -49,6 +49,14 @@ public final class AdminApi {
                             AdminRoutes.Ready.class,
                             "Whether the node should get requests: 200, or 503 with the cause")
                     .with(Trait.OPEN, Trait.PROBE);
+    public static final AdminRoute<NoFields, AdminRoutes.Active> ACTIVE =
+            get(
+                            "/health/active",
+                            VIEWER,
+                            AdminRoutes.Active.class,
+                            "Whether the node is ready and its cluster is open: 200, or 503 with"
+                                    + " the role")
+                    .with(Trait.OPEN, Trait.PROBE);
     public static final AdminRoute<NoFields, AdminRoutes.Live> LIVE =
             get(
                             "/health/live",

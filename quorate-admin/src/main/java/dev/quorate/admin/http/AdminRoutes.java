@@ -1,5 +1,6 @@
 package dev.quorate.admin.http;
 
+import dev.quorate.api.ClusterRole;
 import dev.quorate.node.config.IdText;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,11 @@ public record AdminRoutes(
 
         /// The state for programs.
         ClusterInfo clusterInfo();
+
+        /// Whether the cluster serves clients.
+        default ClusterRole role() {
+            return ClusterRole.ACTIVE;
+        }
 
         /// The problems of the whole cluster.
         ProblemsDocument problems();
@@ -109,6 +115,7 @@ public record AdminRoutes(
         AdminApi.METRICS.handle(rules, (_, response) -> metrics(views, response));
         AdminApi.HEALTH.handle(rules, (_, response) -> ready(views, response));
         AdminApi.READY.handle(rules, (_, response) -> ready(views, response));
+        AdminApi.ACTIVE.handle(rules, (_, response) -> active(views, response));
         AdminApi.LIVE.handle(rules, (_, response) -> live(views, response));
         AdminApi.SAFE_TO_STOP.handle(rules, (_, response) -> safeToStop(views, response));
     }
@@ -172,6 +179,21 @@ public record AdminRoutes(
                 ReportJson.write(new Ready(report.ready(), report.lifecycle(), reason(report))));
     }
 
+    /// Answers the check of a proxy: 200 if the node is ready and its cluster serves clients.
+    private static void active(Views views, ServerResponse response) {
+        NodeReport report = views.report();
+        ClusterRole role = views.role();
+        boolean isActive = report.ready() && role == ClusterRole.ACTIVE;
+        send(
+                response,
+                isActive ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
+                ReportJson.write(
+                        new Active(
+                                isActive,
+                                StandbyService.StandbyDocument.label(role),
+                                reason(report))));
+    }
+
     private static void safeToStop(Views views, ServerResponse response) {
         SafeToStop verdict = views.safeToStop();
         HttpResponseStatus status =
@@ -197,6 +219,11 @@ public record AdminRoutes(
 
     /// The document at `/health/ready`.
     public record Ready(boolean ready, String lifecycle, String cause) {}
+
+    /// The document at `/health/active`.
+    ///
+    /// @param cause why the node is not ready; otherwise empty
+    public record Active(boolean active, String role, String cause) {}
 
     /// The document at `/health/safe-to-stop`.
     ///

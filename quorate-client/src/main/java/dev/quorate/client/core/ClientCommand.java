@@ -70,12 +70,12 @@ public record ClientCommand(Kind kind, @Nullable String key, List<String> words)
     }
 
     /// This write with an idempotency key; itself for null.
-    public ClientCommand once(@Nullable String idempotencyKey) {
+    public ClientCommand once(@Nullable OnceOption idempotencyKey) {
         if (idempotencyKey == null) {
             return this;
         }
         List<String> all = new ArrayList<>(words);
-        all.addAll(List.of("ONCE", idempotencyKey));
+        all.addAll(idempotencyKey.words());
         return new ClientCommand(Kind.KEYED_WRITE, key, all);
     }
 

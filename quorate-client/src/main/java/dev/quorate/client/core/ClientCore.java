@@ -62,7 +62,7 @@ public final class ClientCore {
         this.settings = settings;
         this.random = random;
         timers = new ClientTimers(now);
-        connections = new NodeConnections(settings, network, timers, random, observer);
+        connections = new NodeConnections(settings, network, timers, random, observer, this::moved);
         clientId = new UUID(random.nextLong(), random.nextLong()).toString();
     }
 
@@ -91,6 +91,15 @@ public final class ClientCore {
                                     : ClientObserver.State.SUSPENDED);
         }
         return timers.untilNextNanos(IDLE_NANOS_MAX);
+    }
+
+    /// Sessions and the results of writes stay behind in the former cluster (rule C14).
+    private void moved() {
+        List<RetriedCall> earlier = List.copyOf(calls);
+        if (session != null && session.isOpen()) {
+            session.end();
+        }
+        earlier.forEach(RetriedCall::clusterChanged);
     }
 
     private void changeState(ClientObserver.State next) {
@@ -248,9 +257,15 @@ public final class ClientCore {
         if (last != null && last.isOpen() && releases) {
             // it is sent after this input, which reports all claims as lost
             callToTheEnd(
-                    ClientCommand.of(ClientCommand.Kind.SESSION, "Q.SESSION", "CLOSE", last.id()),
-                    CLOSE_NANOS,
-                    end -> {});
+                                    ClientCommand.of(
+                                            ClientCommand.Kind.SESSION,
+                                            "Q.SESSION",
+                                            "CLOSE",
+                                            last.id()),
+                                    CLOSE_NANOS,
+                                    end -> {})
+                            .isTiedToCluster =
+                    true;
         }
         isClosed = true;
         if (last != null) {

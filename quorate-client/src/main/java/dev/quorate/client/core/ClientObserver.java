@@ -20,6 +20,9 @@ public interface ClientObserver {
     /// An address accepts the client again.
     default void reconnected(String address) {}
 
+    /// The client has left a cluster for the one that serves its data now.
+    default void clusterChanged(String former, String next) {}
+
     /// A session has ended although the client is open.
     ///
     /// @param claims those that the application had got

@@ -15,12 +15,17 @@ import org.jspecify.annotations.Nullable;
 /// The last reply to `Q.INFO`: the leaders of the slots, and log time.
 final class ClusterMap {
     private static final int SLOTS = 16_384;
+    private static final int ROLE = 4;
+    private static final int SOURCE = 5;
     private static final long AGE_NANOS_MAX = 30 * ClientTime.SECOND_NANOS;
 
     private final List<String> seeds;
     private NavigableMap<Long, Range> ranges = new TreeMap<>();
     private List<String> addresses;
     private String cluster = "";
+    private String role = "";
+    private String source = "";
+    private final Set<String> former = new LinkedHashSet<>();
     private long logMicros;
     private long protocol;
     private @Nullable ClientTime received;
@@ -33,16 +38,76 @@ final class ClusterMap {
         addresses = seeds;
     }
 
-    /// Takes a reply.
+    /// What the cluster of a reply is to this client (rule C14).
+    enum Relation {
+        /// The client's own, or the first one that it reaches.
+        OWN,
+        /// An open cluster with the data of the client's own: its promoted standby, or the cluster
+        /// that serves instead of the standby that the client has reached.
+        SUCCESSOR,
+        /// A source or standby of the client's own that it must not use now.
+        RELATED
+    }
+
+    /// @throws IllegalStateException if the reply is malformed, or from an unrelated cluster
+    Relation relationOf(RespValue info) {
+        String id = info.at(1).text();
+        if (cluster.isEmpty() || cluster.equals(id)) {
+            return Relation.OWN;
+        }
+        String itsSource = textAt(info, SOURCE);
+        boolean isOfSource = !source.isEmpty() && (source.equals(id) || source.equals(itsSource));
+        boolean succeeds = itsSource.equals(cluster) || (isOfSource && role.equals("STANDBY"));
+        if (succeeds && !isClosedRole(textAt(info, ROLE))) {
+            return Relation.SUCCESSOR;
+        }
+        if (succeeds || isOfSource || former.contains(id)) {
+            return Relation.RELATED;
+        }
+        throw new IllegalStateException(
+                "it belongs to cluster %s, and this client to %s: correct the addresses, or create a new client after a restore"
+                        .formatted(id, cluster));
+    }
+
+    /// Nodes before 0.5.0 report neither a role nor a source.
+    private static String textAt(RespValue info, int index) {
+        return index < info.items().size() ? info.at(index).text() : "";
+    }
+
+    /// Whether a role, or the code of an error, is that of a closed cluster.
+    static boolean isClosedRole(String role) {
+        return role.equals("STANDBY") || role.equals("HANDED_OVER");
+    }
+
+    /// A node has refused a command with this role.
+    void closedAs(String closedRole) {
+        role = closedRole;
+    }
+
+    /// Whether the client's cluster was closed at its last reply.
+    boolean isClosed() {
+        return isClosedRole(role);
+    }
+
+    /// The id of the client's cluster; empty before the first reply.
+    String cluster() {
+        return cluster;
+    }
+
+    /// The addresses that the application has given.
+    List<String> seeds() {
+        return seeds;
+    }
+
+    /// Takes a reply of the client's cluster, or of the one to which it moves.
     ///
-    /// @throws IllegalStateException if it is malformed, or from another cluster: a retry there
-    ///   would apply a write again
+    /// @throws IllegalStateException if it is malformed
     void update(RespValue info, ClientTime now, boolean isBrief) {
         String id = info.at(1).text();
         if (!cluster.isEmpty() && !cluster.equals(id)) {
-            throw new IllegalStateException(
-                    "it belongs to cluster %s, and this client to %s: correct the addresses, or create a new client after a restore"
-                            .formatted(id, cluster));
+            former.add(cluster);
+            ranges = new TreeMap<>();
+            protocol = 0;
         }
         NavigableMap<Long, Range> next = new TreeMap<>();
         Set<String> all = new LinkedHashSet<>(seeds);
@@ -53,6 +118,8 @@ final class ClusterMap {
         logMicros = info.at(2).number();
         protocol = Math.max(protocol, info.at(0).number());
         cluster = id;
+        role = textAt(info, ROLE);
+        source = textAt(info, SOURCE);
         received = now;
         isTimeDoubted = false;
         ranges = isBrief ? ranges : next;

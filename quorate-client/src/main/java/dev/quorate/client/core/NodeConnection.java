@@ -36,6 +36,9 @@ final class NodeConnection {
     /// Whether its login has asked for the brief `Q.INFO`.
     boolean isLoginBrief;
 
+    /// Whether it belongs to a [ClusterSearch], and is closed unless it finds an open cluster.
+    boolean isSearching;
+
     /// When it was opened, or last chosen for a call.
     long usedNanos;
 

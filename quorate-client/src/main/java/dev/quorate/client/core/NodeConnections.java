@@ -1,6 +1,7 @@
 package dev.quorate.client.core;
 
 import dev.quorate.client.resp.RespValue;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +32,8 @@ final class NodeConnections {
             List.of("WRONGPASS", "NOAUTH", "NOPERM", "DENIED");
 
     final ClusterMap map;
+    final ClusterSearch search;
+    private final Runnable onMove;
     private final ClientSettings settings;
     private final ClientNetwork network;
     private final ClientTimers timers;
@@ -52,18 +55,22 @@ final class NodeConnections {
     private record Outage(
             int failures, long retryNanos, RespValue.Failure cause, boolean isFinal) {}
 
+    /// @param onMove runs when the client has left its cluster for another one
     NodeConnections(
             ClientSettings settings,
             ClientNetwork network,
             ClientTimers timers,
             RandomGenerator random,
-            ClientObserver observer) {
+            ClientObserver observer,
+            Runnable onMove) {
+        this.onMove = onMove;
         this.observer = observer;
         this.settings = settings;
         this.network = network;
         this.timers = timers;
         this.random = random;
         map = new ClusterMap(settings.addresses());
+        search = new ClusterSearch(timers, this::connectToSeeds);
         refreshNanos = timers.nanos();
     }
 
@@ -167,13 +174,31 @@ final class NodeConnections {
         Outage outage = outages.get(address);
         if (count < (mayWait ? WAITING_PER_NODE_MAX : PER_NODE_MAX)
                 && (outage == null || timers.nanos() - outage.retryNanos() >= 0)) {
-            NodeConnection created =
-                    new NodeConnection(++lastId, address, pool, settings.login(), network);
-            created.heardNanos = timers.nanos();
-            created.usedNanos = timers.nanos();
-            open.put(created.id, created);
-            planCheck();
+            open(address, pool);
         }
+    }
+
+    private NodeConnection open(String address, ClientCommand.Pool pool) {
+        NodeConnection created =
+                new NodeConnection(++lastId, address, pool, settings.login(), network);
+        created.heardNanos = timers.nanos();
+        created.usedNanos = timers.nanos();
+        open.put(created.id, created);
+        planCheck();
+        return created;
+    }
+
+    /// Leaves out the addresses for which an earlier search still waits.
+    private List<Long> connectToSeeds() {
+        List<Long> ids = new ArrayList<>();
+        for (String seed : map.seeds()) {
+            if (oldest(one -> one.isSearching && one.address.equals(seed)) == null) {
+                NodeConnection created = open(seed, ClientCommand.Pool.SESSION);
+                created.isSearching = true;
+                ids.add(created.id);
+            }
+        }
+        return ids;
     }
 
     /// Runs an action once, when [#choose] may have another result for a command.
@@ -274,14 +299,56 @@ final class NodeConnections {
         }
         connection.countUntagged();
         if (connection.isReady()) {
-            map.update(reply, timers.now(), connection.isLoginBrief);
-            if (outages.remove(connection.address) != null) {
-                observer.reconnected(connection.address);
-            }
-            outages.keySet().retainAll(map.addresses());
-            refreshNanos = connection.isLoginBrief ? refreshNanos : timers.nanos() + REFRESH_NANOS;
-            waiting.wakeAll();
+            loggedIn(connection, reply);
         }
+    }
+
+    /// The client leaves its cluster only if that is closed, or serves it no more (rule C14).
+    private void loggedIn(NodeConnection connection, RespValue info) {
+        ClusterMap.Relation relation = map.relationOf(info);
+        boolean moves =
+                relation == ClusterMap.Relation.SUCCESSOR
+                        && (map.isClosed() || !isServedBeside(connection));
+        if (!moves && (connection.isSearching || relation != ClusterMap.Relation.OWN)) {
+            drop(
+                    connection,
+                    "TRYAGAIN",
+                    "it belongs to a standby or source of this client's cluster",
+                    /* isFinal= */ false);
+            return;
+        }
+        String former = map.cluster();
+        map.update(info, timers.now(), connection.isLoginBrief);
+        if (outages.remove(connection.address) != null) {
+            observer.reconnected(connection.address);
+        }
+        outages.keySet().retainAll(map.addresses());
+        refreshNanos = connection.isLoginBrief ? refreshNanos : timers.nanos() + REFRESH_NANOS;
+        if (moves) {
+            connection.isSearching = false;
+            leave(former, connection);
+        }
+        waiting.wakeAll();
+    }
+
+    private boolean isServedBeside(NodeConnection connection) {
+        return oldest(one -> one.id != connection.id && one.isReady() && one.failingSince == null)
+                != null;
+    }
+
+    /// Closes the connections to the former cluster. Their attempts end before any is sent again.
+    private void leave(String former, NodeConnection kept) {
+        List<NodeConnection> others =
+                open.values().stream().filter(one -> one.id != kept.id).toList();
+        open.keySet().retainAll(List.of(kept.id));
+        outages.clear();
+        for (NodeConnection one : others) {
+            one.close()
+                    .forEach(attempt -> attempt.broke(one.address + ": its cluster was replaced"));
+        }
+        observer.clusterChanged(former, map.cluster());
+        onMove.run();
+        search.end();
     }
 
     void disconnected(long id, String cause, boolean isFinal) {
@@ -293,6 +360,12 @@ final class NodeConnections {
 
     private void drop(NodeConnection connection, String code, String cause, boolean isFinal) {
         open.remove(connection.id);
+        if (connection.isSearching) {
+            var unused = connection.close();
+            search.missed(connection.id);
+            waiting.wakeAll();
+            return;
+        }
         Outage before = outages.get(connection.address);
         int failures = before == null ? 1 : before.failures() + 1;
         String sentence = connection.address + ": " + cause;
@@ -375,6 +448,9 @@ final class NodeConnections {
                                         .thenComparing(one -> one.failingSince != null))
                         .orElse(null);
         if (any != null) {
+            if (map.isClosed()) {
+                search.then(() -> {});
+            }
             refreshNanos = timers.nanos() + (staysConnected ? 2 * PROBE_NANOS : REFRESH_NANOS);
             probe(any, /* wantsLeaders= */ any.pool == ClientCommand.Pool.CALLS);
         }
@@ -424,6 +500,7 @@ final class NodeConnections {
 
     void close() {
         staysConnected = false;
+        search.end();
         open.values().forEach(NodeConnection::close);
         open.clear();
         waiting.clear();

@@ -1,8 +1,8 @@
 package dev.quorate.client.core;
 
-/// Decides whether a long poll is repeated after a failure (rule C13). Outages and refused logins
-/// never end it. A missing right does, but only after an operator has had time to correct the
-/// rules.
+/// Decides whether a long poll is repeated after a failure (rule C13). Outages, refused logins and
+/// a closed cluster never end it. A missing right does, but only after an operator has had time to
+/// correct the rules.
 final class PollRetries {
     private static final long PAUSE_NANOS_MAX = 2 * ClientTime.SECOND_NANOS;
     private static final long NO_RIGHT_NANOS_MAX = 60 * ClientTime.SECOND_NANOS;
@@ -31,6 +31,7 @@ final class PollRetries {
         }
         boolean mayPass =
                 cause.isOfCredentials()
+                        || ClusterMap.isClosedRole(cause.code())
                         || (lacksRight
                                 && core.timers.nanos() - firstRefusalNanos < NO_RIGHT_NANOS_MAX);
         if (mayPass) {

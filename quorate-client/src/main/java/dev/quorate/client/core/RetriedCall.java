@@ -59,6 +59,9 @@ public final class RetriedCall {
     /// Whether it asks for a timed lock.
     boolean isTimedRequest;
 
+    /// Whether its words have a number that means something else in another cluster.
+    boolean isTiedToCluster;
+
     private @Nullable String lastFailure;
 
     /// The first attempt without a certain outcome: from then on, only a result is certain.
@@ -253,6 +256,8 @@ public final class RetriedCall {
                     core.connections.map.doubtLogTime(); // it may be the cause
                 }
                 retry(connection.address + ": " + error.message(), error.code().equals("UNKNOWN"));
+            } else if (ClusterMap.isClosedRole(error.code())) {
+                searchOpenCluster(error);
             } else if (!identity.isEmpty() && error.message().contains(WRONG_EXPIRY)) {
                 core.connections.map.doubtLogTime();
                 if (doubt == null && inFlight.isEmpty()) {
@@ -295,6 +300,43 @@ public final class RetriedCall {
             if (leftNanos() - nanos > 100 * MILLI) {
                 plan(nanos, resume);
             }
+        }
+    }
+
+    /// The call fails with the refusal of its closed cluster, unless the client finds an open one.
+    private void searchOpenCluster(RespValue.Failure refusal) {
+        if (hasEnded) {
+            return;
+        }
+        ClusterMap map = core.connections.map;
+        String closed = map.cluster();
+        Runnable refuse =
+                () -> {
+                    if (map.cluster().equals(closed)) {
+                        fail(refusal.code(), refusal.message());
+                    }
+                };
+        map.closedAs(refusal.code());
+        core.connections.refreshSoon();
+        plan(leftNanos() / 2, refuse);
+        if (core.isClosed()) {
+            refuse.run();
+        } else {
+            core.connections.search.then(refuse);
+        }
+    }
+
+    /// The new cluster may have the effect of an attempt, but has not its id (rule C14).
+    void clusterChanged() {
+        if (hasEnded) {
+            return;
+        }
+        if (isTiedToCluster || (command.hasEffect() && doubt != null)) {
+            fail("TRYAGAIN", "the client has changed to cluster " + core.connections.map.cluster());
+        } else {
+            forgetIdentity();
+            avoided = "";
+            plan(0, resume);
         }
     }
 

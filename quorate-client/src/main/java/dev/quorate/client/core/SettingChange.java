@@ -51,6 +51,7 @@ public final class SettingChange {
                             reply.value().at(0).number(),
                             core.newId()),
                     this::wasWritten);
+            Objects.requireNonNull(call).isTiedToCluster = true;
         }
     }
 

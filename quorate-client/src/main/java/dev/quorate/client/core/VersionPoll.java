@@ -21,6 +21,7 @@ public final class VersionPoll {
     private final PollRetries retries;
     private boolean isFirst = true;
     private long version = NO_VERSION;
+    private String cluster = "";
     private @Nullable RetriedCall call;
     private boolean isClosed;
 
@@ -50,6 +51,9 @@ public final class VersionPoll {
 
     void begin(long limitNanos) {
         if (!isClosed) {
+            if (!cluster.equals(core.connections.map.cluster())) {
+                version = NO_VERSION; // each cluster has versions of its own
+            }
             List<String> words = new ArrayList<>(command);
             words.addAll(
                     List.of(
@@ -63,6 +67,7 @@ public final class VersionPoll {
                             limitNanos,
                             "",
                             this::replied);
+            call.isTiedToCluster = version != NO_VERSION;
         }
     }
 
@@ -79,6 +84,7 @@ public final class VersionPoll {
             }
         } else if (end instanceof CallEnd.Replied reply) {
             retries.succeeded();
+            cluster = core.connections.map.cluster();
             long last = version;
             version = reply.value().at(0).number();
             if (version == last) {

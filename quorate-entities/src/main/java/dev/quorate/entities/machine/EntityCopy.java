@@ -55,9 +55,9 @@ final class EntityCopy implements EntityHost.Copy {
     }
 
     @Override
-    public void keepResult(String scope, String idempotencyKey, Bytes result) {
-        EntityName row = EntityName.ofTransaction(scope, idempotencyKey);
-        writes.keep(row, result, access.nextMicros());
+    public void keepResult(String scope, EntityRequest.Once once, Bytes result) {
+        EntityName row = EntityName.ofTransaction(scope, once.key());
+        writes.keep(row, result, access.nextMicros() + once.keptMicros());
         rows.wrote(row.slot());
     }
 

@@ -119,15 +119,15 @@ final class EntityWrites {
         return kept.timerMicros() > micros.getAsLong() ? kept.value() : null;
     }
 
-    /// Stores the result of a transaction for a day.
+    /// Stores the result of a transaction until a log time.
     ///
     /// @throws RejectedException if the disk has no room for it
-    void keep(EntityName row, Bytes result, long micros) {
+    void keep(EntityName row, Bytes result, long untilMicros) {
         String full = store.growthRefusal(row);
         if (full != null) {
             throw rejection(Outcome.Code.OVERLOADED, full);
         }
-        long untilMicros = micros + EntityRequest.Once.KEPT.toNanos() / 1_000;
+
         store.replace(row, store.head(row), new EntityHead(untilMicros, 1, List.of(), result));
     }
 

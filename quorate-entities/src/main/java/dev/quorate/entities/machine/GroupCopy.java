@@ -115,13 +115,13 @@ final class GroupCopy implements EntityHost.Copy {
     }
 
     @Override
-    public void keepResult(String scope, String idempotencyKey, Bytes result) {
+    public void keepResult(String scope, EntityRequest.Once once, Bytes result) {
         var _ =
                 access(() -> {
                     writes.keep(
-                            EntityName.ofTransaction(scope, idempotencyKey),
+                            EntityName.ofTransaction(scope, once.key()),
                             result,
-                            draft.nextMicros());
+                            draft.nextMicros() + once.keptMicros());
                     return true;
                 });
     }

@@ -371,6 +371,21 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     }
 
     @Override
+    public boolean hasOwnRouting() {
+        return true;
+    }
+
+    @Override
+    public Optional<List<GroupId>> storedGroups() {
+        return Optional.of(storage().groups());
+    }
+
+    @Override
+    public EntityMachine openForCheck(GroupId group) {
+        return machine(storage().scratch(group));
+    }
+
+    @Override
     public void keepOnly(List<GroupId> hosted) {
         storage().keepOnly(hosted);
         node.tables().keepOnly(hosted);

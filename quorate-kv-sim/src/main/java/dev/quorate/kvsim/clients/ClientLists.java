@@ -3,6 +3,7 @@ package dev.quorate.kvsim.clients;
 import dev.quorate.client.core.CallEnd;
 import dev.quorate.client.core.ChangeStream;
 import dev.quorate.client.core.ClientCommand;
+import dev.quorate.client.core.OnceOption;
 import dev.quorate.client.core.RetriedCall;
 import dev.quorate.client.resp.RespValue;
 import dev.quorate.entity.Entity;
@@ -237,7 +238,7 @@ public final class ClientLists {
             return;
         }
         long began = ++clock;
-        send(client, command.once("key" + number), signed, keys, began);
+        send(client, command.once(OnceOption.of("key" + number)), signed, keys, began);
         for (int left = program.random.nextInt(1, 3); left > 0; left--) {
             cluster.after(
                     program.random.nextLong(
@@ -247,7 +248,7 @@ public final class ClientLists {
                             program.count("repeated keys");
                             send(
                                     repeaters.get(),
-                                    command.once("key" + number),
+                                    command.once(OnceOption.of("key" + number)),
                                     signed,
                                     keys,
                                     began);

@@ -1,6 +1,7 @@
 package dev.quorate.kvsim.cluster;
 
 import dev.quorate.api.StateMachine;
+import dev.quorate.session.StateOwner;
 import dev.quorate.types.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -33,6 +34,10 @@ public record StoredRows(long hash, int userRows) {
         int userRows = 0;
         for (int keyBytes = in.getInt(); keyBytes > 0; keyBytes = in.getInt()) {
             Bytes row = Bytes.read(in, keyBytes + in.getInt());
+            if (row.at(0) == REMEMBERED
+                    && StateOwner.isOne(Bytes.read(row.asBuffer().position(1), keyBytes - 1))) {
+                continue; // each replica has its own
+            }
             if (row.at(0) != STATUS
                     || (keyBytes > 1 && (row.at(1) == WATCHED || row.at(1) == ENTITY_SIZE))) {
                 hash = hash * 1_000_003 + row.hashCode();

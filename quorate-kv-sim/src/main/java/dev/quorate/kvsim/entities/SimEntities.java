@@ -732,4 +732,9 @@ public final class SimEntities extends SimProgram {
     public int versionOf(Bytes command) {
         return latest.versionOf(command);
     }
+
+    @Override
+    public boolean keepsOwners() {
+        return true;
+    }
 }

@@ -163,4 +163,9 @@ public final class SimStore extends SimProgram {
         }
         super.effect(node, effect);
     }
+
+    @Override
+    public boolean keepsOwners() {
+        return true;
+    }
 }

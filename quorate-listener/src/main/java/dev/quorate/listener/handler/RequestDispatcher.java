@@ -98,7 +98,7 @@ public class RequestDispatcher {
         this.address =
                 announced == null ? new HostPort(listener.host(), listener.port()) : announced;
         this.aclCommands = new AclCommands(clients, table, cluster::version);
-        this.serverInfo = new ServerInfo(clients, listener, System.nanoTime());
+        this.serverInfo = new ServerInfo(clients, listener, cluster::role, System.nanoTime());
         this.remote =
                 new RemoteCommands(
                         cluster, clients.remote(), clients.users(), role, this::topology);

@@ -1,5 +1,6 @@
 package dev.quorate.listener.handler;
 
+import dev.quorate.api.ClusterRole;
 import dev.quorate.listener.client.ClientRegistry;
 import dev.quorate.listener.client.ConnectionContext;
 import dev.quorate.listener.client.KvCounters;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /// `INFO`: server statistics under Redis's names, for monitoring tools.
 public final class ServerInfo {
@@ -42,6 +44,7 @@ public final class ServerInfo {
     private final int port;
     private final ListenerRole role;
     private final boolean clustered;
+    private final Supplier<ClusterRole> clusterRole;
     private final long openedNanos;
 
     /// What only the store knows.
@@ -52,7 +55,12 @@ public final class ServerInfo {
         static final StoreFacts NONE = new StoreFacts(0, 0, 0, Map.of());
     }
 
-    ServerInfo(ClientRegistry clients, ListenerOptions.Listener listener, long nowNanos) {
+    ServerInfo(
+            ClientRegistry clients,
+            ListenerOptions.Listener listener,
+            Supplier<ClusterRole> clusterRole,
+            long nowNanos) {
+        this.clusterRole = clusterRole;
         this.clients = clients;
         this.port = listener.port();
         this.role = listener.role();
@@ -187,7 +195,16 @@ public final class ServerInfo {
         facts.put("total_unknown_replies", counters.unknown());
     }
 
+    /// A closed cluster has no master, so that a proxy which looks for one passes it over.
     private void replication(Map<String, Object> facts, Topology topology) {
+        ClusterRole own = clusterRole.get();
+        if (own != ClusterRole.ACTIVE) {
+            facts.put("role", "slave");
+            facts.put("master_link_status", "down");
+            facts.put("connected_slaves", 0);
+            facts.put("cluster_role", own.name().toLowerCase(Locale.ROOT));
+            return;
+        }
         if (!clustered) {
             facts.put("role", "master");
             facts.put("connected_slaves", 0);

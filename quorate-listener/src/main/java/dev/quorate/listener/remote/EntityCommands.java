@@ -3,6 +3,7 @@ package dev.quorate.listener.remote;
 import dev.quorate.listener.remote.RemoteCommand.Effect;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.node.Watch;
+import dev.quorate.node.remote.IdempotencyKey;
 import dev.quorate.node.remote.RemoteData;
 import dev.quorate.node.remote.RemoteError;
 import dev.quorate.node.remote.RemoteMessage;
@@ -27,6 +28,7 @@ final class EntityCommands {
     private final RemoteArguments arguments;
     private @Nullable WriteId id;
     private @Nullable String idempotencyKey;
+    private @Nullable Duration kept;
     private Duration limit = RemoteArguments.TIMEOUT;
     private boolean wantsPosition;
     private boolean wantsKey;
@@ -40,7 +42,7 @@ final class EntityCommands {
     RemoteCommand write() {
         RemoteMessage message = message(/* isWrite= */ true);
         writeOptions();
-        return writing(() -> data.write(message, id(), idempotencyKey, limit), Reply.Bulk::new);
+        return writing(() -> data.write(message, id(), once(), limit), Reply.Bulk::new);
     }
 
     RemoteCommand read() {
@@ -79,17 +81,16 @@ final class EntityCommands {
             messages.add(message(kind.equals("WRITE")));
         }
         writeOptions();
-        return writing(
-                () -> data.batch(messages, id(), idempotencyKey, limit), RemoteReplies::bulks);
+        return writing(() -> data.batch(messages, id(), once(), limit), RemoteReplies::bulks);
     }
 
     RemoteCommand call() {
         String name = arguments.text("the message's name");
         Bytes json = arguments.content("the JSON");
-        options("ID", "SERIES", "ONCE", "TIMEOUT", "WITHKEY");
+        options("ID", "SERIES", "ONCE", "KEEP", "TIMEOUT", "WITHKEY");
         checkIdentity();
         return writing(
-                () -> data.call(name, json, id(), idempotencyKey, limit),
+                () -> data.call(name, json, id(), once(), limit),
                 called -> {
                     Reply result = new Reply.Bulk(called.reply());
                     return wantsKey ? Reply.list(result, Reply.text(called.key())) : result;
@@ -113,11 +114,18 @@ final class EntityCommands {
     }
 
     private void writeOptions() {
-        options("ID", "SERIES", "ONCE", "TIMEOUT");
+        options("ID", "SERIES", "ONCE", "KEEP", "TIMEOUT");
         checkIdentity();
     }
 
+    private @Nullable IdempotencyKey once() {
+        return idempotencyKey == null ? null : new IdempotencyKey(idempotencyKey, kept);
+    }
+
     private void checkIdentity() {
+        if (kept != null && idempotencyKey == null) {
+            throw RemoteError.malformed("KEEP needs ONCE");
+        }
         if (idempotencyKey != null && idempotencyKey.isEmpty()) {
             throw RemoteError.malformed("an idempotency key must not be empty");
         }
@@ -167,6 +175,8 @@ final class EntityCommands {
                 case "ID" -> id = readId(/* isInSeries= */ false);
                 case "SERIES" -> id = readId(/* isInSeries= */ true);
                 case "ONCE" -> idempotencyKey = arguments.text("the idempotency key");
+                case "KEEP" ->
+                        kept = arguments.millis("KEEP", 1_000, IdempotencyKey.KEPT_MAX.toMillis());
                 case "TIMEOUT" -> limit = arguments.timeout(1);
                 case "WITHKEY" -> wantsKey = true;
                 default -> wantsPosition = true;

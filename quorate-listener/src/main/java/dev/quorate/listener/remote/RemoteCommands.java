@@ -164,11 +164,7 @@ public final class RemoteCommands {
         arguments.end();
         return new Plan.Answer(
                 RemoteReplies.info(
-                        topology.get(),
-                        role,
-                        calls().logMicros().getAsLong(),
-                        cluster.version(),
-                        isBrief));
+                        topology.get(), role, calls().logMicros().getAsLong(), cluster, isBrief));
     }
 
     /// A valid `Q.TAG` is a [TaggedRequest], and does not get here.

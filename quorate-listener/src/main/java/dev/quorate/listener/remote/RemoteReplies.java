@@ -3,6 +3,7 @@ package dev.quorate.listener.remote;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.listener.topology.Topology;
+import dev.quorate.node.Cluster;
 import dev.quorate.node.Watch;
 import dev.quorate.node.remote.RemoteCoordination;
 import dev.quorate.node.remote.RemoteData;
@@ -63,7 +64,7 @@ public final class RemoteReplies {
             Topology topology,
             ListenerRole role,
             long logMicros,
-            int clusterVersion,
+            Cluster cluster,
             boolean isBrief) {
         Set<Object> listed = new HashSet<>();
         List<Reply> slots = new ArrayList<>();
@@ -83,10 +84,12 @@ public final class RemoteReplies {
             }
         }
         return Reply.list(
-                new Reply.Int(ClusterFeature.CLIENT_PROTOCOL_2.isIn(clusterVersion) ? 2 : 1),
+                new Reply.Int(ClusterFeature.CLIENT_PROTOCOL_2.isIn(cluster.version()) ? 2 : 1),
                 Reply.text(topology.view().cluster().toString()),
                 new Reply.Int(logMicros),
-                new Reply.Sequence(slots));
+                new Reply.Sequence(slots),
+                Reply.text(cluster.role().name()),
+                Reply.text(cluster.source()));
     }
 
     /// A leader's port with this role. If it has none, this node forwards to it.

@@ -66,8 +66,15 @@ public sealed interface EntityRequest {
         /// The default time.
         public static final Duration KEPT = Duration.ofDays(1);
 
-        /// Checks a caller's key.
+        /// The longest time.
+        public static final Duration KEPT_MAX = Duration.ofDays(3_660);
+
+        /// Checks a caller's key and time.
         public static Once of(String key, Duration kept) {
+            if (kept.toSeconds() < 1 || kept.compareTo(KEPT_MAX) > 0) {
+                throw new IllegalArgumentException(
+                        "a result is kept between a second and ten years: " + kept);
+            }
             if (EntityLimits.requireKey(key, "the idempotency key").isEmpty()) {
                 throw new IllegalArgumentException("an idempotency key must not be empty");
             }

@@ -62,7 +62,7 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
         /// Keeps such a result with the commit, for a day.
         ///
         /// @throws RejectedException if the disk has no room for it
-        void keepResult(String scope, String idempotencyKey, Bytes result);
+        void keepResult(String scope, EntityRequest.Once once, Bytes result);
     }
 
     /// Runs transactions within one group on this node's leaders, each as one effect (rule G2).

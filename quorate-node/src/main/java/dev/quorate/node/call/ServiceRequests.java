@@ -10,6 +10,9 @@ import dev.quorate.service.Service;
 import dev.quorate.service.ServiceRequest;
 import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.Hash64;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Unicode;
 import dev.quorate.types.VShardId;
@@ -36,9 +39,26 @@ public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable
     }
 
     /// The identity of all writes to a key with an idempotency key, from nodes and from clients.
-    public SessionKey keyOf(String key, String idempotencyKey, long nowMicros) {
-        return SessionKey.ofIdempotencyKey(
-                vshardOf(key), List.of(service.name(), key), idempotencyKey, nowMicros);
+    public SessionKey keyOf(String key, C command, String idempotencyKey, long nowMicros) {
+        return bound(
+                SessionKey.ofIdempotencyKey(
+                        vshardOf(key), List.of(service.name(), key), idempotencyKey, nowMicros),
+                key,
+                command);
+    }
+
+    /// The identity for this command only, once the cluster's version has that.
+    public SessionKey bound(SessionKey shared, String key, C command) {
+        if (!ClusterFeature.BOUND_IDEMPOTENCY_KEYS.isIn(cluster.version())) {
+            return shared;
+        }
+        Bytes request =
+                new BytesWriter()
+                        .text(service.name())
+                        .text(key)
+                        .bytes(service.commands().encodeRequest(command))
+                        .finish();
+        return shared.boundTo(Hash64.of(request));
     }
 
     /// Sends a command.

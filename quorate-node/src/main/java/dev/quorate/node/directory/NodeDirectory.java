@@ -373,6 +373,22 @@ public final class NodeDirectory {
         }
     }
 
+    /// The groups of which the node has had a replica that its journal no longer holds.
+    ///
+    /// @hidden
+    public List<GroupId> endedGroups(StartDecision decision, Journal journal) {
+        if (decision instanceof Found) {
+            return List.of();
+        }
+        List<ReplicaId> stored =
+                journal.recovered().stream().map(one -> one.replica().self()).toList();
+        var known = HostedReplicas.open(replicas(), decision.cluster(), decision.self()).known();
+        return Stream.concat(
+                        journal.gone().stream().map(GoneReplica::group),
+                        known.keySet().stream().filter(one -> !stored.contains(known.get(one))))
+                .toList();
+    }
+
     /// Records the start durably, before the node sends any message.
     ///
     /// @throws StartRefused if the journal lacks what the catalog requires, or contains more than

@@ -5,6 +5,7 @@ import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.StandbyState;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -67,6 +68,13 @@ public interface GroupZero {
     /// (rule S14); empty if it may serve.
     default String whyAwaitingArchive() {
         return "";
+    }
+
+    /// See [dev.quorate.node.Cluster#source].
+    default String source() {
+        return closed() instanceof StandbyState standby
+                ? standby.source().cluster()
+                : view().settings().getOrDefault(StandbyState.SOURCE, "");
     }
 
     /// Proposes an entry and waits for the outcome, for some seconds at most.

@@ -81,7 +81,10 @@ public final class RemoteData {
     ///
     /// @param idempotencyKey null if the client has none
     public CompletableFuture<Bytes> write(
-            RemoteMessage message, WriteId id, @Nullable String idempotencyKey, Duration limit) {
+            RemoteMessage message,
+            WriteId id,
+            @Nullable IdempotencyKey idempotencyKey,
+            Duration limit) {
         return guarded(() -> {
             VShardId vshard = ServiceRequests.vshardOf(message.key());
             RemoteTarget target = targetOf(message.type());
@@ -178,7 +181,7 @@ public final class RemoteData {
     public CompletableFuture<List<Bytes>> batch(
             List<RemoteMessage> messages,
             WriteId id,
-            @Nullable String idempotencyKey,
+            @Nullable IdempotencyKey idempotencyKey,
             Duration limit) {
         return guarded(() -> {
             if (messages.isEmpty() || messages.size() > BATCH_MAX) {
@@ -207,7 +210,11 @@ public final class RemoteData {
 
     /// `Q.CALL`.
     public CompletableFuture<Called> call(
-            String name, Bytes json, WriteId id, @Nullable String idempotencyKey, Duration limit) {
+            String name,
+            Bytes json,
+            WriteId id,
+            @Nullable IdempotencyKey idempotencyKey,
+            Duration limit) {
         return guarded(() -> transactions.call(name, json, checked(id), idempotencyKey, limit));
     }
 

@@ -114,7 +114,7 @@ final class RemoteEntity implements RemoteTarget {
     public CompletableFuture<Bytes> write(
             RemoteMessage message,
             EntityRequest.Caller caller,
-            @Nullable String idempotencyKey,
+            @Nullable IdempotencyKey idempotencyKey,
             Duration limit,
             BiFunction<Bytes, Duration, CompletableFuture<Outcome>> send) {
         EntityCall<?> call =
@@ -123,9 +123,7 @@ final class RemoteEntity implements RemoteTarget {
                         entity,
                         message.key(),
                         decode(message),
-                        idempotencyKey == null
-                                ? null
-                                : EntityRequest.Once.of(idempotencyKey, EntityRequest.Once.KEPT));
+                        idempotencyKey == null ? null : idempotencyKey.once());
         return node.versions()
                 .<Outcome>whenActive(
                         call.need(),
@@ -137,7 +135,7 @@ final class RemoteEntity implements RemoteTarget {
 
     @Override
     public @Nullable SessionKey keyOf(
-            RemoteMessage message, String idempotencyKey, long nowMicros) {
+            RemoteMessage message, IdempotencyKey idempotencyKey, long nowMicros) {
         return null;
     }
 

@@ -10,6 +10,7 @@ import dev.quorate.node.Transaction;
 import dev.quorate.node.call.Outcomes;
 import dev.quorate.node.call.PositionedRead;
 import dev.quorate.node.call.ServiceRequests;
+import dev.quorate.node.call.body.KeptResult;
 import dev.quorate.node.json.ClientJson;
 import dev.quorate.service.Change;
 import dev.quorate.service.Codec;
@@ -69,7 +70,7 @@ final class RemoteService<C, Q extends @Nullable Object, A extends @Nullable Obj
     public CompletableFuture<Bytes> write(
             RemoteMessage message,
             EntityRequest.Caller caller,
-            @Nullable String idempotencyKey,
+            @Nullable IdempotencyKey idempotencyKey,
             Duration limit,
             BiFunction<Bytes, Duration, CompletableFuture<Outcome>> send) {
 
@@ -79,11 +80,10 @@ final class RemoteService<C, Q extends @Nullable Object, A extends @Nullable Obj
     }
 
     @Override
-    public SessionKey keyOf(RemoteMessage message, String idempotencyKey, long nowMicros) {
+    public SessionKey keyOf(RemoteMessage message, IdempotencyKey idempotencyKey, long nowMicros) {
+        KeptResult.requireKeptInMemory(idempotencyKey.kept());
         return requests.keyOf(
-                message.key(),
-                EntityRequest.Once.of(idempotencyKey, EntityRequest.Once.KEPT).key(),
-                nowMicros);
+                message.key(), decode(commands, message), idempotencyKey.once().key(), nowMicros);
     }
 
     @Override

@@ -23,13 +23,14 @@ sealed interface RemoteTarget permits RemoteEntity, RemoteService {
     CompletableFuture<Bytes> write(
             RemoteMessage message,
             EntityRequest.Caller caller,
-            @Nullable String idempotencyKey,
+            @Nullable IdempotencyKey idempotencyKey,
             Duration limit,
             BiFunction<Bytes, Duration, CompletableFuture<Outcome>> send);
 
     /// The key under which the group keeps the result of a write with an idempotency key; null if
     /// the write keeps it itself.
-    @Nullable SessionKey keyOf(RemoteMessage message, String idempotencyKey, long nowMicros);
+    @Nullable SessionKey keyOf(
+            RemoteMessage message, IdempotencyKey idempotencyKey, long nowMicros);
 
     /// A hash of a message that does not depend on the order or the spacing of its JSON.
     long digestOf(RemoteMessage message);

@@ -85,7 +85,7 @@ final class RemoteTransactions {
     ///
     /// @param idempotencyKey null if the client has none
     /// @param digest of the messages, for that key
-    record Identity(WriteId id, @Nullable String idempotencyKey, LongSupplier digest) {}
+    record Identity(WriteId id, @Nullable IdempotencyKey idempotencyKey, LongSupplier digest) {}
 
     RemoteTransactions(
             ClientNode node,
@@ -120,7 +120,11 @@ final class RemoteTransactions {
     }
 
     CompletableFuture<RemoteData.Called> call(
-            String name, Bytes json, WriteId id, @Nullable String idempotencyKey, Duration limit) {
+            String name,
+            Bytes json,
+            WriteId id,
+            @Nullable IdempotencyKey idempotencyKey,
+            Duration limit) {
         Map<String, Procedure> registered = procedures.get();
         Procedure procedure = registered.get(name);
         if (procedure == null) {
@@ -212,12 +216,12 @@ final class RemoteTransactions {
             Duration limit) {
         List<byte[]> encoded = keys.stream().map(key -> key.getBytes(UTF_8)).toList();
         int home = TransactionCalls.firstSlotOf(encoded);
-        String key = identity.idempotencyKey();
+        IdempotencyKey key = identity.idempotencyKey();
         KeptResult place =
                 key == null
                         ? new KeptResult.InMemory(
                                 identity.id().transactionKey(KeySlot.vshardOfSlot(home)), home)
-                        : KeptResult.of(node, scope, key);
+                        : KeptResult.of(node, scope, key.text(), key.kept());
         Long digest = key == null ? null : identity.digest().getAsLong();
         Supplier<CompletableFuture<Bytes>> attempt =
                 () ->

@@ -10,6 +10,7 @@ import dev.quorate.lane.LaneLog;
 import dev.quorate.lane.LaneWorker;
 import dev.quorate.lane.MachineWorkers;
 import dev.quorate.lane.SnapshotExchange;
+import dev.quorate.lane.StateGuard;
 import dev.quorate.lane.StateMachineWorker;
 import dev.quorate.lane.StateStore;
 import dev.quorate.node.memory.ServiceMeter;
@@ -181,5 +182,10 @@ public final class ApplyLanes {
     public void close() {
         lanes.forEach(SharedLane::stop);
         lanes.forEach(SharedLane::join);
+    }
+
+    /// See [MachineWorkers#guardStates].
+    public void guardStates(StateGuard guard) {
+        source.guardStates(guard);
     }
 }

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.lucene.store.FSDirectory;
@@ -99,16 +100,24 @@ public final class Tables implements StateMachineFactory, QueryProvider, Service
 
     @Override
     public void keepOnly(List<GroupId> hosted) {
+        groups().stream().filter(group -> !hosted.contains(group)).forEach(this::discard);
+    }
+
+    @Override
+    public Optional<List<GroupId>> storedGroups() {
+        return Optional.of(groups());
+    }
+
+    private List<GroupId> groups() {
         if (!Files.isDirectory(directory)) {
-            return;
+            return List.of();
         }
         try (Stream<Path> groups = Files.list(directory)) {
-            groups.map(path -> path.getFileName().toString())
+            return groups.map(path -> path.getFileName().toString())
                     .filter(GROUP.asMatchPredicate())
                     .map(name -> new GroupId(Long.parseLong(name.substring(1))))
-                    .filter(group -> !hosted.contains(group))
-                    .toList()
-                    .forEach(this::discard);
+                    .sorted()
+                    .toList();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

@@ -77,10 +77,14 @@ public final class RowStorage implements AutoCloseable {
         Generations.removeAll(engine(), group);
     }
 
+    /// The groups that have a state.
+    public List<GroupId> groups() {
+        return List.copyOf(files == null ? Generations.groups(engine()) : StateFile.groups(files));
+    }
+
     /// Discards all other groups.
     public void keepOnly(List<GroupId> hosted) {
-        for (GroupId group :
-                files == null ? Generations.groups(engine()) : StateFile.groups(files)) {
+        for (GroupId group : groups()) {
             if (!hosted.contains(group)) {
                 discard(group);
             }

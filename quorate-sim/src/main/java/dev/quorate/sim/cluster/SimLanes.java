@@ -17,6 +17,7 @@ import dev.quorate.lane.MetadataWorker;
 import dev.quorate.lane.NoSpace;
 import dev.quorate.lane.ReplicaList;
 import dev.quorate.lane.SnapshotExchange;
+import dev.quorate.lane.StateGuard;
 import dev.quorate.lane.StateStore;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.read.HeldViews;
@@ -63,10 +64,12 @@ public final class SimLanes {
         factory = new SimMachines(node, storage.machines);
         SimLog log = new SimLog(node);
         Snapshots snapshots = new Snapshots();
+        StateGuard guard = storage.guard;
+        ReplicaList created = guard == null ? new Created() : guard.following(new Created());
         journal =
                 new SimLane<>(
                         node,
-                        new JournalWorker(opened, new Created(), this::post, log),
+                        new JournalWorker(opened, created, this::post, log),
                         storage.disk::forceNanos,
                         node::diesWhileWriting);
         long flushNanos = node.world().config.shell().flushEvery().toNanos();
@@ -80,6 +83,9 @@ public final class SimLanes {
                         log,
                         flushNanos,
                         node.now().nanos() + node.random().nextLong(flushNanos));
+        if (guard != null) {
+            workers.guardStates(guard);
+        }
         if (node.world().savesStates) {
             workers.saveAtStop();
         }

@@ -99,6 +99,11 @@ final class SimMachines implements StateMachineFactory {
     }
 
     @Override
+    public boolean hasOwnRouting() {
+        return node.world().machines.hasOwnRouting() || !node.world().guardsWrites();
+    }
+
+    @Override
     public void discard(GroupId group) {
         stored.remove(group);
     }

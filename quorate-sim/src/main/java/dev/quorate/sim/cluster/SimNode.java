@@ -125,6 +125,7 @@ public final class SimNode implements SimNetwork.Endpoint {
             SimStorage.Opened opened = storage.open();
             invariants.recovered(id, opened.found(), opened.gone(), storage.mayLackData());
             invariants.kept(id, storage.kept);
+            storage.guard = storage.checkStates(opened);
             storage.keepOnly(opened.found());
             return mustWait() ? null : opened;
         } catch (DiskFull full) {

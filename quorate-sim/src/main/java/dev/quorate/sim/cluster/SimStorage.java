@@ -11,6 +11,7 @@ import dev.quorate.core.NodeConfig.Admission;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.ReplicaRecord;
 import dev.quorate.core.StoredReplica;
+import dev.quorate.lane.StateGuard;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.raft.Restored;
@@ -72,6 +73,11 @@ public final class SimStorage {
     private final NodeId id;
     private final SimTicket ticket;
     private final TreeMap<GroupId, ReplicaId> catalog = new TreeMap<>();
+    private int seenVersion;
+
+    /// Of the present start; null if the states get no identities.
+    @Nullable StateGuard guard;
+
     private boolean hasTicket;
 
     /// Incremented at every start.
@@ -238,6 +244,9 @@ public final class SimStorage {
         if (world.application != null) {
             world.application.configure(core);
         }
+        if (world.guardsWrites()) {
+            core.checkVShards(seenVersion, world.machines.hasOwnRouting());
+        }
         int spoken = build;
         core.commandVersions(command -> world.machines.versionOf(command, spoken));
         return core;
@@ -255,6 +264,7 @@ public final class SimStorage {
     /// @return whether the process must restart for that
     boolean updateFrom(MetadataView view) {
         founded |= view.founded();
+        seenVersion = Math.max(seenVersion, view.version());
         world.clusterVersion = Math.max(world.clusterVersion, view.version());
         boolean outdated = view.version() > build;
         build = Math.max(build, view.version());
@@ -264,6 +274,21 @@ public final class SimStorage {
     /// Adds a created replica to the list of hosted ones.
     void created(ReplicaRecord replica) {
         catalog.put(replica.group(), replica.self());
+    }
+
+    /// Checks the states as a start does (rule H2).
+    ///
+    /// @return null if the states get no identities in this run
+    @Nullable StateGuard checkStates(Opened opened) {
+        if (!world.guardsWrites() || !world.machines.keepsOwners()) {
+            return null;
+        }
+        List<GroupId> ended = opened.gone().stream().map(GoneReplica::group).toList();
+        StateGuard guard = new StateGuard(ticket.cluster(), opened.found(), ended);
+        OwnerChecks checks = new OwnerChecks(world, machines);
+        checks.requireAccepted(guard);
+        opened.found().forEach(own -> checks.requireRefusedByOthers(ticket.cluster(), own));
+        return guard;
     }
 
     /// Deletes the state machines of all other replicas, as a start does.

@@ -39,6 +39,7 @@ public final class Workload implements SimWorkload {
     private final RequestClient requests;
     private final RegisterWorkload registers;
     private final ListWorkload lists;
+    private final StrayRequests strays;
     private final Prng random;
     private final TreeMap<Long, GroupId> unanswered = new TreeMap<>();
     private ClientProfile profile;
@@ -56,6 +57,7 @@ public final class Workload implements SimWorkload {
         random = world.random.fork();
         registers = new RegisterWorkload(world, requests);
         lists = new ListWorkload(world, requests);
+        strays = new StrayRequests(world, nodes, requests);
         profile = ClientProfile.drawn(random);
     }
 
@@ -92,6 +94,7 @@ public final class Workload implements SimWorkload {
         }
         Next then = () -> think(client);
         long key = random.nextInt(world.config.load().keys());
+        strays.send(key);
         boolean onList = random.chance(profile.lists());
         if (random.chance(profile.reads())) {
             if (onList) {
@@ -205,5 +208,6 @@ public final class Workload implements SimWorkload {
     public void check() {
         lists.check();
         registers.check();
+        strays.check();
     }
 }

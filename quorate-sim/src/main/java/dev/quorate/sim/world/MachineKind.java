@@ -29,6 +29,16 @@ public interface MachineKind {
                 public Bytes inNewerForm(Bytes command) {
                     return RegisterState.inNewerForm(command);
                 }
+
+                @Override
+                public boolean hasOwnRouting() {
+                    return false;
+                }
+
+                @Override
+                public boolean keepsOwners() {
+                    return true;
+                }
             };
 
     /// A new, empty machine.
@@ -48,5 +58,15 @@ public interface MachineKind {
     /// The command as a newer build writes it.
     default Bytes inNewerForm(Bytes command) {
         return command;
+    }
+
+    /// See [dev.quorate.api.StateMachineFactory#hasOwnRouting].
+    default boolean hasOwnRouting() {
+        return true;
+    }
+
+    /// Whether the states get identities (rule H2). Their hashes must then leave those out.
+    default boolean keepsOwners() {
+        return false;
     }
 }

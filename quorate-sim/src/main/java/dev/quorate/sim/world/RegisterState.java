@@ -3,6 +3,7 @@ package dev.quorate.sim.world;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.StateScan;
+import dev.quorate.session.StateOwner;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.nio.ByteBuffer;
@@ -250,7 +251,10 @@ public final class RegisterState {
     /// this machine.
     public long hash() {
         long sum = stampMicros * 31 + ticks;
-        sum = sum * 31 + remembered.hashCode();
+        sum *= 31;
+        for (Map.Entry<Bytes, Bytes> row : remembered.entrySet()) {
+            sum += StateOwner.isOne(row.getKey()) ? 0 : row.hashCode();
+        }
         for (Map.Entry<Long, long[]> list : lists.entrySet()) {
             sum = sum * 31 + list.getKey();
             sum = sum * 31 + Arrays.hashCode(list.getValue());

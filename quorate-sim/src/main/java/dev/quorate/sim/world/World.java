@@ -125,6 +125,12 @@ public final class World {
         chances = new Prng(seed ^ salt ^ 0xC4A2CEL).fork();
     }
 
+    /// Whether the nodes follow rules H1 and H2. Earlier editions do not, so that their seeds keep
+    /// their runs.
+    public boolean guardsWrites() {
+        return variant.edition() >= 4;
+    }
+
     /// See [Variant#isHarsh].
     public boolean isHarsh() {
         return variant.isHarsh();

@@ -10,8 +10,11 @@ import dev.quorate.session.SessionKey;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.RequestId;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Where a transaction keeps its result, so that a repetition gets it instead of running again.
 public sealed interface KeptResult {
@@ -29,22 +32,34 @@ public sealed interface KeptResult {
         }
     }
 
-    /// In a row beside the entities, for a day. It is in backups, and no acknowledgement frees it.
-    record InRow(EntityHost host, String scope, String idempotencyKey, int slot)
+    /// In a row beside the entities. It is in backups, and no acknowledgement frees it.
+    record InRow(EntityHost host, String scope, EntityRequest.Once once, int slot)
             implements KeptResult {
         @Override
         public SlotBytes query() {
-            return host.fetchingResult(scope, idempotencyKey);
+            return host.fetchingResult(scope, once.key());
         }
     }
 
-    /// The place for an idempotency key. It does not depend on the keys of the transaction, which a
-    /// later program may choose differently.
+    /// Refuses a time that a caller has chosen, if a result in memory does not last that long.
+    static void requireKeptInMemory(@Nullable Duration kept) {
+        if (kept != null && kept.toNanos() / 1_000 > RequestId.VALID_MICROS) {
+            throw BodyScope.rejection(
+                    Outcome.Code.INVALID,
+                    "only entities keep the result of an idempotency key for more than half an"
+                            + " hour");
+        }
+    }
+
+    /// The place for an idempotency key. It does not depend on the keys of the transaction, so that
+    /// another request finds it too.
     ///
     /// @param scope the same key in another scope is another one
+    /// @param kept null for the default time
     /// @throws RejectedException before cluster version 6
-    static KeptResult of(ClientNode node, String scope, String idempotencyKey) {
-        String key = EntityRequest.Once.of(idempotencyKey, EntityRequest.Once.KEPT).key();
+    static KeptResult of(ClientNode node, String scope, String key, @Nullable Duration kept) {
+        EntityRequest.Once once =
+                EntityRequest.Once.of(key, kept == null ? EntityRequest.Once.KEPT : kept);
         if (!ClusterFeature.CLIENT_PROTOCOL_2.isIn(node.clusterVersion().getAsInt())) {
             throw BodyScope.rejection(
                     Outcome.Code.UNSUPPORTED,
@@ -53,8 +68,11 @@ public sealed interface KeptResult {
         }
         int slot = KeySlot.of(key.getBytes(StandardCharsets.UTF_8));
         EntityHost host = node.entities();
+        if (host == null) {
+            requireKeptInMemory(kept);
+        }
         return host != null
-                ? new InRow(host, scope, key, slot)
+                ? new InRow(host, scope, once, slot)
                 : new InMemory(
                         SessionKey.ofIdempotencyKey(
                                 KeySlot.vshardOfSlot(slot),

@@ -69,7 +69,7 @@ public final class KeyWorkspace implements Workspace {
         return switch (place) {
             case KeptResult.InMemory(SessionKey key, int slot) -> access().keptResult(key, slot);
             case KeptResult.InRow row ->
-                    entitiesOf(row.host(), code).keptResult(row.scope(), row.idempotencyKey());
+                    entitiesOf(row.host(), code).keptResult(row.scope(), row.once().key());
         };
     }
 
@@ -79,8 +79,7 @@ public final class KeyWorkspace implements Workspace {
             case KeptResult.InMemory(SessionKey key, int slot) ->
                     access().keepResult(key, slot, result);
             case KeptResult.InRow row ->
-                    entitiesOf(row.host(), code)
-                            .keepResult(row.scope(), row.idempotencyKey(), result);
+                    entitiesOf(row.host(), code).keepResult(row.scope(), row.once(), result);
         }
     }
 

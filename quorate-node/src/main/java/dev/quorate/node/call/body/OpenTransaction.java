@@ -39,6 +39,7 @@ final class OpenTransaction implements Transaction {
     private final KeyWorkspace workspace;
     private final Set<String> usedServices;
     private final BodyScope scope;
+private @Nullable SlotChecks checks;
 
     /// @param usedServices receives the names of those that the body uses
     OpenTransaction(
@@ -51,7 +52,13 @@ final class OpenTransaction implements Transaction {
     }
 
     <R extends @Nullable Object> R run(Function<Transaction, R> body) {
-        return scope.run(() -> body.apply(this));
+        return scope.run(() -> {
+R result = body.apply(this);
+if (checks != null) {
+checks.checkCommands();
+}
+return result;
+});
     }
 
     @Override
@@ -85,7 +92,11 @@ final class OpenTransaction implements Transaction {
         if (command.length == 0) {
             throw new IllegalArgumentException("a command must not be empty");
         }
-        workspace.buffer(KeySlot.of(key), Bytes.copyOf(command));
+        Bytes own = Bytes.copyOf(command);
+workspace.buffer(KeySlot.of(key), own);
+if (checks != null) {
+checks.add(KeySlot.of(key), own);
+}
     }
 
     @Override
@@ -102,7 +113,8 @@ final class OpenTransaction implements Transaction {
         if (reserved != null) {
             throw new RejectedException(reserved);
         }
-        return workspace.access().read(KeySlot.of(key), own).toByteArray();
+        int slot = KeySlot.of(key);
+return (checks == null ? workspace.access().read(slot, own) : checks.read(slot, own)).toByteArray();
     }
 
     @Override
@@ -212,7 +224,9 @@ final class OpenTransaction implements Transaction {
         if (node.machines() instanceof Services) {
             throw new IllegalStateException(
                     "this node hosts services: pass the service to read and write, instead of"
-                            + " bytes");
-        }
-    }
+                            + " bytes"); }
+if (checks == null && ClusterFeature.ALL_VSHARDS_CHECKED.isIn(node.clusterVersion().getAsInt())) {
+checks = new SlotChecks(workspace.access());
+}
+}
 }

@@ -29,7 +29,9 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.Hash64;
 import dev.quorate.types.KeySlot;
+import dev.quorate.types.MarkedCause;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.SlotSet;
 import java.nio.charset.StandardCharsets;
@@ -54,6 +56,10 @@ public final class TransactionCalls {
 
     /// The runner ends each job soon after its deadline; this covers a node that has failed.
     private static final Duration GRACE = Duration.ofSeconds(30);
+
+    /// The first byte of a kept result that has the digest of its request. Those of a
+    /// [ServiceAnswer] are lower, and those of an [EntityResult] higher.
+    private static final int BOUND_RESULT = 3;
 
     private static final Outcome.Rejected LATE =
             new Outcome.Rejected(
@@ -154,6 +160,7 @@ public final class TransactionCalls {
             Function<Transaction, R> body,
             Duration deadline) {
         AtomicBoolean isFirst = new AtomicBoolean();
+        long request = digestOf(keys);
         Bytes kept;
         try {
             int slot = firstSlotOf(keys);
@@ -171,7 +178,8 @@ public final class TransactionCalls {
                                                     node.id().value()),
                                             codec,
                                             body,
-                                            isFirst),
+                                            isFirst,
+                                            stored(request)),
                                     deadline),
                             deadline);
         } catch (RejectedException rejected) {
@@ -182,29 +190,43 @@ public final class TransactionCalls {
                     rejected.outcome().sentence()
                             + "; an earlier call with this id may have committed");
         }
-        return valueOf(kept, codec);
+        return valueOf(resultFor(request, kept), codec);
     }
 
     /// See [dev.quorate.node.TransactionClient#transactOnce(String, List, Class, Function)].
+    ///
+    /// @param keptFor null for the default time
+    /// @param request the digest that a repetition must have too
     public <R extends @Nullable Object> R runOnce(
             String idempotencyKey,
+            @Nullable Duration keptFor,
+            long request,
             List<byte[]> keys,
             Codec<R> codec,
             Function<Transaction, R> body,
             Duration deadline) {
-        KeptResult place = KeptResult.of(node, "transaction", idempotencyKey);
-        return valueOf(
-                await(
-                        startOnce(
-                                place,
-                                /* digest= */ null,
-                                keys,
-                                new Source(profiles.get(body.getClass()), node.id().value()),
-                                codec,
-                                body,
-                                deadline),
-                        deadline),
-                codec);
+        KeptResult place = KeptResult.of(node, "transaction", idempotencyKey, keptFor);
+        Source source = new Source(profiles.get(body.getClass()), node.id().value());
+        Once<R> once = new Once<>(source, codec, body, new AtomicBoolean(), stored(request));
+        Bytes kept = await(startOnce(place, /* digest= */ null, keys, once, deadline), deadline);
+        return valueOf(resultFor(request, kept), codec);
+    }
+
+    /// The digest of a request of which only the keys are known, in any order.
+    public static long digestOf(List<byte[]> keys) {
+        return keys.stream().mapToLong(key -> Hash64.of(Bytes.copyOf(key))).distinct().sum();
+    }
+
+    /// The digest to store with a result; null while some node could not read that.
+    private @Nullable Long stored(long request) {
+        int version = node.clusterVersion().getAsInt();
+        return ClusterFeature.BOUND_IDEMPOTENCY_KEYS.isIn(version) ? request : null;
+    }
+
+    /// A result from before cluster version 8 fits every request.
+    private static Bytes resultFor(long request, Bytes kept) {
+        BytesReader in = new BytesReader(kept);
+        return in.u8() == BOUND_RESULT ? resultWith(request, in) : kept;
     }
 
     /// The slot whose group coordinates a transaction.
@@ -242,7 +264,7 @@ public final class TransactionCalls {
                         place,
                         digest,
                         keys,
-                        new Once<R>(source, codec, body, new AtomicBoolean()),
+                        new Once<R>(source, codec, body, new AtomicBoolean(), /* request= */ null),
                         deadline);
         return digest == null
                 ? kept
@@ -260,8 +282,13 @@ public final class TransactionCalls {
     }
 
     /// @param isFirst is set if no result was kept
+    /// @param request the digest to store with the result of a node's own call; null for none
     private record Once<R extends @Nullable Object>(
-            Source source, Codec<R> codec, Function<Transaction, R> body, AtomicBoolean isFirst) {}
+            Source source,
+            Codec<R> codec,
+            Function<Transaction, R> body,
+            AtomicBoolean isFirst,
+            @Nullable Long request) {}
 
     private <R extends @Nullable Object> CompletableFuture<Bytes> startOnce(
             KeptResult place,
@@ -322,7 +349,7 @@ public final class TransactionCalls {
         if (kept.i64() != digest) {
             throw new EntityException(
                     EntityException.Kind.KEY_REUSED,
-                    "the idempotency key was used for another message: use a new key");
+                    MarkedCause.KEY_REUSED.marker() + ": use a new key");
         }
         return kept.bytes();
     }
@@ -334,6 +361,15 @@ public final class TransactionCalls {
     }
 
     private <R extends @Nullable Object> Bytes resultOf(
+            KeyWorkspace workspace, Once<R> once, SlotSet declared) {
+        Bytes result = answerOf(workspace, once, declared);
+        Long request = once.request();
+        return request == null
+                ? result
+                : new BytesWriter().u8(BOUND_RESULT).i64(request).bytes(result).finish();
+    }
+
+    private <R extends @Nullable Object> Bytes answerOf(
             KeyWorkspace workspace, Once<R> once, SlotSet declared) {
         Set<String> used = once.source().profile().used;
         Codec<R> codec = once.codec();

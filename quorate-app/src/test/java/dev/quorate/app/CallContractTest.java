@@ -352,12 +352,14 @@ class CallContractTest {
         RequestId id = Shards.newRequestId();
         for (List<String> keys : List.of(List.of("tx", "p", "q"), List.of("tx", "q", "p"))) {
             assertThat(client.transactOnce("by keys", keys, Long.class, fill)).isEqualTo(1);
-            assertThat(client.transactOnce("by request", new Fill(1), keys, Long.class, fill)).isEqualTo(2);
+            assertThat(client.transactOnce("by request", new Fill(1), keys, Long.class, fill))
+                    .isEqualTo(2);
             assertThat(client.transactOnce(id, keys, Long.class, fill)).isEqualTo(3);
         }
 
         assertReused(() -> client.transactOnce("by keys", List.of("tx"), Long.class, fill));
-        assertReused(() -> client.transactOnce("by request", new Fill(2), List.of("tx"), Long.class, fill));
+        assertReused(() ->
+                client.transactOnce("by request", new Fill(2), List.of("tx"), Long.class, fill));
         assertReused(() -> client.transactOnce(id, List.of("tx"), Long.class, fill));
     }
 
@@ -368,9 +370,24 @@ class CallContractTest {
         List<Callable<Object>> calls =
                 List.of(
                         () -> client.entity("purse", "brief").once("k", second).ask(new Fill(1)),
-                        () -> client.once("brief", second).call(new Move("brief-from", "brief-to", 1)),
-                        () -> client.batch().once("brief", second).ask("purse", "brief-batch", new Fill(1)).commit().toString(),
-                        () -> entities.node.transactionClient().keepingResults(second).transactOnce("brief", List.of("brief-tx"), Long.class, tx -> tx.ask(PURSE, "brief-tx", new Fill(1))));
+                        () ->
+                                client.once("brief", second)
+                                        .call(new Move("brief-from", "brief-to", 1)),
+                        () ->
+                                client.batch()
+                                        .once("brief", second)
+                                        .ask("purse", "brief-batch", new Fill(1))
+                                        .commit()
+                                        .toString(),
+                        () ->
+                                entities.node
+                                        .transactionClient()
+                                        .keepingResults(second)
+                                        .transactOnce(
+                                                "brief",
+                                                List.of("brief-tx"),
+                                                Long.class,
+                                                tx -> tx.ask(PURSE, "brief-tx", new Fill(1))));
         client.entity("purse", "brief-from").ask(new Fill(2));
         List<Object> first = calls.stream().map(call -> await().until(call, _ -> true)).toList();
 
@@ -378,7 +395,11 @@ class CallContractTest {
             Object kept = first.get(i);
             await().atMost(LIMIT).until(calls.get(i), later -> !later.equals(kept));
         }
-        assertThatThrownBy(() -> services.node.transactionClient().keepingResults(Duration.ofDays(7)).transactOnce("long", List.of("a"), Long.class, _ -> 0L))
+        assertThatThrownBy(() ->
+                        services.node
+                                .transactionClient()
+                                .keepingResults(Duration.ofDays(7))
+                                .transactOnce("long", List.of("a"), Long.class, _ -> 0L))
                 .hasMessageContaining("half an hour");
     }
 

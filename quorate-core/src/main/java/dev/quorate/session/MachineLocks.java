@@ -257,7 +257,7 @@ public final class MachineLocks {
                             ? TransactionAnswer.of(Verdict.DONE)
                             : lost;
             case SlotQuery.KeptResult(Bytes name) -> keptResult(SessionKey.decode(name));
-case SlotQuery.SlotsOf _ -> lost;
+            case SlotQuery.SlotsOf _ -> lost;
         };
     }
 
@@ -309,11 +309,14 @@ case SlotQuery.SlotsOf _ -> lost;
 
     private Bytes value(Bytes query, QueryContext context) {
         GroupQuery decoded = GroupQuery.decode(query);
-if (decoded instanceof GroupQuery.Slots(SlotQuery.KeptResult(Bytes name))) { return keptResult(SessionKey.decode(name)).encode(); }
-if (decoded instanceof GroupQuery.Slots(SlotQuery.SlotsOf(boolean isQuery, Bytes request))) {
-SlotSet slots = isQuery ? machine.slotsOfQuery(request) : machine.slotsOf(request);
-return slots.writeTo(new BytesWriter()).finish();
-}
+        if (decoded instanceof GroupQuery.Slots(SlotQuery.KeptResult(Bytes name))) {
+            return keptResult(SessionKey.decode(name)).encode();
+        }
+        if (decoded
+                instanceof GroupQuery.Slots(SlotQuery.SlotsOf(boolean isQuery, Bytes request))) {
+            SlotSet slots = isQuery ? machine.slotsOfQuery(request) : machine.slotsOf(request);
+            return slots.writeTo(new BytesWriter()).finish();
+        }
         try {
             return Objects.requireNonNull(machine.query(query, context), "the reply to a query");
         } catch (NotYet waits) {

@@ -74,7 +74,7 @@ public sealed interface SlotQuery {
                 }
             }
             case KeptResult q -> out.u8(3).bytes(q.name);
-case SlotsOf q -> out.u8(4).u8(q.isQuery ? 1 : 0).bytes(q.request);
+            case SlotsOf q -> out.u8(4).u8(q.isQuery ? 1 : 0).bytes(q.request);
         }
         return out;
     }
@@ -94,7 +94,7 @@ case SlotsOf q -> out.u8(4).u8(q.isQuery ? 1 : 0).bytes(q.request);
                 yield new Confirm(all);
             }
             case 3 -> new KeptResult(in.bytes());
-default -> new SlotsOf(in.below(2) == 1, in.bytes());
+            default -> new SlotsOf(in.below(2) == 1, in.bytes());
         };
     }
 }

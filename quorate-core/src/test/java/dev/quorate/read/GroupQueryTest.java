@@ -36,7 +36,7 @@ class GroupQueryTest {
         check(new GroupQuery.Application(Bytes.utf8("q")), new BytesWriter().u8('q'));
         check(
                 new GroupQuery.Slots(new SlotQuery.KeptResult(Bytes.utf8("n"))),
-new GroupQuery.Slots(new SlotQuery.SlotsOf(true, Bytes.utf8("q"))),
+                new GroupQuery.Slots(new SlotQuery.SlotsOf(true, Bytes.utf8("q"))),
                 prefix(0xFC, "tx").u8(3).text("n"));
         check(
                 new RecordedQuery(new NodeId(1), 2, 3, 4, 5),

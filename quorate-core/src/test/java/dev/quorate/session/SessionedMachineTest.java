@@ -258,11 +258,17 @@ class SessionedMachineTest {
     void anotherRequestUnderAKeptKeyIsRefusedAlsoAfterARestart() {
         SessionKey shared = key(0, 100);
         List<EntryResult> results =
-                apply(write(10, shared.boundTo(-8)), write(11, shared.boundTo(16)), write(12, shared.boundTo(-8)));
-        List<EntryResult> later = new SessionedMachine(counter).apply(List.of(write(13, shared.boundTo(16))));
+                apply(
+                        write(10, shared.boundTo(-8)),
+                        write(11, shared.boundTo(16)),
+                        write(12, shared.boundTo(-8)));
+        List<EntryResult> later =
+                new SessionedMachine(counter).apply(List.of(write(13, shared.boundTo(16))));
 
-        assertThat(List.of(results.getFirst(), results.getLast())).containsExactly(value(1), repeated(1));
-        assertThat(List.of(results.get(1), later.getFirst())).allMatch(result -> code(result) == Code.INVALID);
+        assertThat(List.of(results.getFirst(), results.getLast()))
+                .containsExactly(value(1), repeated(1));
+        assertThat(List.of(results.get(1), later.getFirst()))
+                .allMatch(result -> code(result) == Code.INVALID);
         assertThat(counter.count).isEqualTo(1);
     }
 
@@ -270,7 +276,12 @@ class SessionedMachineTest {
     void keysFromBeforeTheUpgradeAndAfterItFindEachOther() {
         SessionKey other = new SessionKey(SessionKey.NO_VSHARD, 3, 4, 0, 100);
 
-        assertThat(apply(write(10, key(0, 100)), write(11, key(0, 100).boundTo(8)), write(12, other.boundTo(8)), write(13, other)))
+        assertThat(
+                        apply(
+                                write(10, key(0, 100)),
+                                write(11, key(0, 100).boundTo(8)),
+                                write(12, other.boundTo(8)),
+                                write(13, other)))
                 .containsExactly(value(1), repeated(1), value(2), repeated(2));
     }
 }

@@ -73,6 +73,7 @@ public enum EffectScenario implements CountingScenario {
         Entities before =
                 this == EFFECTS && cluster.random().chance(0.3) ? Entities.of(oldType) : after;
         SimEntities program = new SimEntities(cluster, before, after);
+        program.checkOwners();
         created.add(program);
         program.atStart =
                 installed -> {

@@ -52,11 +52,15 @@ class AllVShardsTest {
 
     /// Keys in other vShards.
     private static Stream<String> others(String key) {
-        return IntStream.range(0, 100).mapToObj(i -> key + i).filter(other -> !SlotRegisters.vshardOf(other).equals(SlotRegisters.vshardOf(key)));
+        return IntStream.range(0, 100)
+                .mapToObj(i -> key + i)
+                .filter(other ->
+                        !SlotRegisters.vshardOf(other).equals(SlotRegisters.vshardOf(key)));
     }
 
     private static String read(String key) {
-        return Bytes.wrap(node.shards().read(utf8(key), utf8(key), ReadLevel.LINEARIZABLE).join()).toUtf8();
+        return Bytes.wrap(node.shards().read(utf8(key), utf8(key), ReadLevel.LINEARIZABLE).join())
+                .toUtf8();
     }
 
     private static void requireRefusedOnEveryPath(String key, String other) {
@@ -65,22 +69,40 @@ class AllVShardsTest {
         Bytes both = Bytes.utf8(key + "=3 " + other + "=3");
         Shards shards = node.shards();
 
-        assertThat(shards.session().submit(vshard, both, SHORT).join()).isNotInstanceOf(Outcome.Applied.class);
-        assertThat(shards.withoutRetries().submit(vshard, both, LIMIT, Reach.FORWARD).join()).isInstanceOf(Outcome.Rejected.class);
-        assertThat(shards.withoutRetries().ask(vshard, both, ReadLevel.LINEARIZABLE, LIMIT, Reach.FORWARD).join()).isInstanceOf(Outcome.Rejected.class);
-        assertThatThrownBy(() -> node.transact(List.of(key, other), tx -> {
-            tx.write(key, both.toByteArray());
-            return 0;
-        })).isInstanceOf(IllegalArgumentException.class).hasMessageContaining("one command for each key");
-        assertThatThrownBy(() -> node.transact(List.of(key, other), tx -> tx.query(key, both.toByteArray())))
-                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("one query for each key");
+        assertThat(shards.session().submit(vshard, both, SHORT).join())
+                .isNotInstanceOf(Outcome.Applied.class);
+        assertThat(shards.withoutRetries().submit(vshard, both, LIMIT, Reach.FORWARD).join())
+                .isInstanceOf(Outcome.Rejected.class);
+        assertThat(
+                        shards.withoutRetries()
+                                .ask(vshard, both, ReadLevel.LINEARIZABLE, LIMIT, Reach.FORWARD)
+                                .join())
+                .isInstanceOf(Outcome.Rejected.class);
+        assertThatThrownBy(() ->
+                        node.transact(
+                                List.of(key, other),
+                                tx -> {
+                                    tx.write(key, both.toByteArray());
+                                    return 0;
+                                }))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("one command for each key");
+        assertThatThrownBy(() ->
+                        node.transact(List.of(key, other), tx -> tx.query(key, both.toByteArray())))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("one query for each key");
         assertThat(read(key)).isEqualTo(before);
     }
 
     @Test
     void aVShardThatHasLeftTheGroupIsNeitherWrittenNorReadThere() throws InterruptedException {
-        String b = others("a").filter(key -> groupOf(key).equals(groupOf("a"))).findFirst().orElseThrow();
-        assertThat(node.shards().session().write(utf8("a"), utf8("a=1 " + b + "=1"))).isInstanceOf(Outcome.Applied.class);
+        String b =
+                others("a")
+                        .filter(key -> groupOf(key).equals(groupOf("a")))
+                        .findFirst()
+                        .orElseThrow();
+        assertThat(node.shards().session().write(utf8("a"), utf8("a=1 " + b + "=1")))
+                .isInstanceOf(Outcome.Applied.class);
 
         node.vshards().move(SlotRegisters.vshardOf(b), new GroupId(groupOf("a").value() % 4 + 1));
         node.vshards().await(SlotRegisters.vshardOf(b), LIMIT);
@@ -91,16 +113,24 @@ class AllVShardsTest {
 
     @Test
     void aVShardThatTheGroupHasNeverHadIsNeitherWrittenNorReadThere() {
-        requireRefusedOnEveryPath("c", others("c").filter(key -> !groupOf(key).equals(groupOf("c"))).findFirst().orElseThrow());
+        requireRefusedOnEveryPath(
+                "c",
+                others("c")
+                        .filter(key -> !groupOf(key).equals(groupOf("c")))
+                        .findFirst()
+                        .orElseThrow());
     }
 
     @Test
     void aTransactionWritesAndReadsEachKeyInItsGroup() {
         List<String> keys = others("t").limit(8).toList();
-        int _ = node.transact(keys, tx -> {
-            keys.forEach(key -> tx.write(key, utf8(key + "=5")));
-            return tx.query(keys.getLast(), utf8(keys.getLast())).length;
-        });
+        int _ =
+                node.transact(
+                        keys,
+                        tx -> {
+                            keys.forEach(key -> tx.write(key, utf8(key + "=5")));
+                            return tx.query(keys.getLast(), utf8(keys.getLast())).length;
+                        });
 
         assertThat(keys).allMatch(key -> read(key).equals(key + "=5"));
     }
@@ -111,7 +141,8 @@ class AllVShardsTest {
         node.shards().writeOnce(id, utf8("r"), utf8("r=1")).join();
         node.shards().writeOnce(id, utf8("r"), utf8("r=1")).join();
 
-        assertThatThrownBy(() -> node.shards().writeOnce(id, utf8("r"), utf8("r=2")).join()).hasMessageContaining("used for another request");
+        assertThatThrownBy(() -> node.shards().writeOnce(id, utf8("r"), utf8("r=2")).join())
+                .hasMessageContaining("used for another request");
         assertThat(read("r")).isEqualTo("r=1");
     }
 }

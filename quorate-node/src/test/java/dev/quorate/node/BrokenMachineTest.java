@@ -46,7 +46,10 @@ class BrokenMachineTest {
                         new Registers() {
                             @Override
                             public List<Bytes> apply(List<Command> commands) {
-                                return Collections.nCopies(commands.size(), null);
+                                boolean isTick = commands.getLast().command().isEmpty();
+                                return isTick
+                                        ? super.apply(commands)
+                                        : Collections.nCopies(commands.size(), null);
                             }
                         };
         try (Quorate node = Quorate.startSingle(directory, factory)) {

@@ -39,7 +39,8 @@ class ForeignStateTest {
     private void fill(String node, String data) throws IOException {
         try (Quorate started = start(node, data)) {
             for (String key : KEYS) {
-                assertThat(started.shards().session().write(utf8(key), utf8(key + "=v"))).isInstanceOf(Outcome.Applied.class);
+                assertThat(started.shards().session().write(utf8(key), utf8(key + "=v")))
+                        .isInstanceOf(Outcome.Applied.class);
             }
         }
     }
@@ -47,7 +48,11 @@ class ForeignStateTest {
     private void requireWhole(String node, String data) throws IOException {
         try (Quorate started = start(node, data)) {
             for (String key : KEYS) {
-                assertThat(started.shards().read(utf8(key), utf8(key), ReadLevel.LINEARIZABLE).join()).isEqualTo(utf8(key + "=v"));
+                assertThat(
+                                started.shards()
+                                        .read(utf8(key), utf8(key), ReadLevel.LINEARIZABLE)
+                                        .join())
+                        .isEqualTo(utf8(key + "=v"));
             }
         }
     }
@@ -64,7 +69,9 @@ class ForeignStateTest {
 
     private void requireRefused(String node, String data, String cause) throws IOException {
         Map<Path, Bytes> before = filesOf(data);
-        assertThatThrownBy(() -> start(node, data).close()).isInstanceOf(StartRefused.class).hasMessageContainingAll(cause, "mounted", "delete them");
+        assertThatThrownBy(() -> start(node, data).close())
+                .isInstanceOf(StartRefused.class)
+                .hasMessageContainingAll(cause, "mounted", "delete them");
         assertThat(filesOf(data)).isEqualTo(before);
     }
 
@@ -78,7 +85,10 @@ class ForeignStateTest {
         requireRefused("other", "data", "belongs to cluster");
         requireWhole("node", "data");
 
-        Files.copy(directory.resolve("data/g1"), directory.resolve("data/g2"), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(
+                directory.resolve("data/g1"),
+                directory.resolve("data/g2"),
+                StandardCopyOption.REPLACE_EXISTING);
         requireRefused("node", "data", "of g1, which is not this one");
     }
 
@@ -90,7 +100,9 @@ class ForeignStateTest {
         requireRefused("empty", "data", "has never had that group");
         fill("node", "data");
 
-        assertThat(filesOf("data").keySet()).allMatch(file -> StateOwner.marksIn(new SlotRegisters(file).remembered()).size() == 1);
+        assertThat(filesOf("data").keySet())
+                .allMatch(file ->
+                        StateOwner.marksIn(new SlotRegisters(file).remembered()).size() == 1);
     }
 
     @Test

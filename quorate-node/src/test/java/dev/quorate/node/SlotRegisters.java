@@ -23,7 +23,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Registers in one file per group. The command `a=1 b=2` writes several, and a query names several.
+/// Registers in one file per group. The command `a=1 b=2` writes several, and a query names
+/// several.
 final class SlotRegisters implements TransactionalStateMachine {
     private static final int STEP = 1;
     private static final int LOAD = 2;
@@ -86,7 +87,9 @@ final class SlotRegisters implements TransactionalStateMachine {
     }
 
     private static Stream<String[]> words(String text) {
-        return Stream.of(text.split(" ", -1)).filter(word -> !word.isEmpty()).map(word -> word.split("=", 2));
+        return Stream.of(text.split(" ", -1))
+                .filter(word -> !word.isEmpty())
+                .map(word -> word.split("=", 2));
     }
 
     private void put(String pairs) {
@@ -141,7 +144,10 @@ final class SlotRegisters implements TransactionalStateMachine {
 
     @Override
     public SlotSet slotsOf(Bytes command) {
-        return SlotSet.of(words(command.toUtf8()).mapToInt(word -> KeySlot.of(Bytes.utf8(word[0]).toByteArray())).toArray());
+        return SlotSet.of(
+                words(command.toUtf8())
+                        .mapToInt(word -> KeySlot.of(Bytes.utf8(word[0]).toByteArray()))
+                        .toArray());
     }
 
     @Override
@@ -179,7 +185,9 @@ final class SlotRegisters implements TransactionalStateMachine {
 
     @Override
     public List<Remembered> remembered() {
-        return kept.entrySet().stream().map(row -> new Remembered(row.getKey(), row.getValue())).toList();
+        return kept.entrySet().stream()
+                .map(row -> new Remembered(row.getKey(), row.getValue()))
+                .toList();
     }
 
     @Override
@@ -199,7 +207,11 @@ final class SlotRegisters implements TransactionalStateMachine {
 
     @Override
     public void flush() {
-        Bytes state = write(new BytesWriter().i64(applied), pairsOf(List.copyOf(values.keySet())), remembered());
+        Bytes state =
+                write(
+                        new BytesWriter().i64(applied),
+                        pairsOf(List.copyOf(values.keySet())),
+                        remembered());
         try {
             Files.write(file, state.toByteArray());
         } catch (IOException e) {

@@ -54,7 +54,8 @@ class ClusterChangeTest {
 
     private ClientCore clientOf(long seed, String... addresses) {
         ClientSettings settings = new ClientSettings(List.of(addresses), List.of(), 15_000);
-        return new ClientCore(settings, new Sites(), new Random(seed * 7_919), now, ClientObserver.NONE);
+        return new ClientCore(
+                settings, new Sites(), new Random(seed * 7_919), now, ClientObserver.NONE);
     }
 
     private final class Sites implements ClientNetwork {
@@ -76,13 +77,27 @@ class ClusterChangeTest {
             }
             RespStream stream = new RespStream();
             stream.add(bytes, bytes.length);
-            List<String> words = Objects.requireNonNull(stream.next()).items().stream().map(RespValue::text).toList();
-            String info = "*6\r\n:2\r\n+" + site.id + "\r\n:7\r\n*0\r\n+" + site.role + "\r\n+" + site.source;
+            List<String> words =
+                    Objects.requireNonNull(stream.next()).items().stream()
+                            .map(RespValue::text)
+                            .toList();
+            String info =
+                    "*6\r\n:2\r\n+"
+                            + site.id
+                            + "\r\n:7\r\n*0\r\n+"
+                            + site.role
+                            + "\r\n+"
+                            + site.source;
             if (!words.get(0).equals("Q.TAG")) {
-                automatic.add(() -> receive(connection, words.get(0).equals("HELLO") ? "%0" : info));
+                automatic.add(
+                        () -> receive(connection, words.get(0).equals("HELLO") ? "%0" : info));
                 return;
             }
-            Sent sent = new Sent(connection, words.get(1), String.join(" ", words.subList(2, words.size())));
+            Sent sent =
+                    new Sent(
+                            connection,
+                            words.get(1),
+                            String.join(" ", words.subList(2, words.size())));
             if (sent.text.startsWith("Q.INFO")) {
                 automatic.add(() -> push(sent, info));
             } else if (site.role.equals("ACTIVE")) {
@@ -125,7 +140,8 @@ class ClusterChangeTest {
     }
 
     private void write(String key) {
-        ClientCommand write = ClientCommand.onKey(ClientCommand.Kind.WRITE, "Q.WRITE", "t", key, "Add", "{}");
+        ClientCommand write =
+                ClientCommand.onKey(ClientCommand.Kind.WRITE, "Q.WRITE", "t", key, "Add", "{}");
         step(() -> core.call(write, 60 * SECOND, ends::add));
     }
 
@@ -152,7 +168,10 @@ class ClusterChangeTest {
         }
         for (int seed = 0; seed < 8; seed++) {
             open.clear();
-            core = seed % 2 == 0 ? clientOf(seed / 2, "w:1", "e:1") : clientOf(seed / 2, "e:1", "w:1");
+            core =
+                    seed % 2 == 0
+                            ? clientOf(seed / 2, "w:1", "e:1")
+                            : clientOf(seed / 2, "e:1", "w:1");
             write("k");
             reply(isPromoted ? east : west, "+1");
         }
@@ -237,7 +256,8 @@ class ClusterChangeTest {
 
     @Test
     void locksAreLostAndTheirSessionIsNotNamedInThePromotedCluster() {
-        SessionClaim.Spec spec = new SessionClaim.Spec(SessionClaim.Kind.LOCK, "x", "", 60 * SECOND, 60 * SECOND);
+        SessionClaim.Spec spec =
+                new SessionClaim.Spec(SessionClaim.Kind.LOCK, "x", "", 60 * SECOND, 60 * SECOND);
         step(() -> core.claim(spec, new Claims()));
         reply(west, "*2\r\n:9\r\n:60000");
         reply(west, "*2\r\n:41\r\n:1");

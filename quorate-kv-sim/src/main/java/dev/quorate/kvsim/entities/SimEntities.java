@@ -149,6 +149,7 @@ public final class SimEntities extends SimProgram {
     private int busy;
     private long starts;
     private String lastFailure = "none";
+    private boolean hasOwners;
 
     /// The client side of a process.
     ///
@@ -272,6 +273,11 @@ public final class SimEntities extends SimProgram {
                         cluster.after(delayNanos, action);
                     }
                 };
+    }
+
+    /// Gives the states identities, and checks them at each start (rule H2).
+    public void checkOwners() {
+        hasOwners = true;
     }
 
     /// Also finds differences that a later write would hide. The row caches are then always written
@@ -735,6 +741,6 @@ public final class SimEntities extends SimProgram {
 
     @Override
     public boolean keepsOwners() {
-        return true;
+        return hasOwners;
     }
 }

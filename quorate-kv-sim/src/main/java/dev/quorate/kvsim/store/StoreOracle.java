@@ -15,6 +15,7 @@ import dev.quorate.kvsim.redis.RedisCall;
 import dev.quorate.kvsim.redis.RedisModel;
 import dev.quorate.kvsim.redis.ShardHistory;
 import dev.quorate.listener.resp.Reply;
+import dev.quorate.session.StateOwner;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.transaction.LockRows;
@@ -207,13 +208,14 @@ final class StoreOracle implements StoreMachine.Observer {
     /// A replica that was not restarted forgets a result that has left with its vShard once more
     /// when it expires. That changes no row.
     private static StateMachine.Command withoutExpiredResults(StateMachine.Command command) {
+        Bytes name = command.rememberAs(); // the identity of a state counts as expired
         return new StateMachine.Command(
                 command.index(),
                 command.stampMicros(),
                 command.command(),
-                command.rememberAs(),
+                name != null && StateOwner.isOne(name) ? null : name,
                 command.forget().stream()
-                        .filter(name -> ShardRow.isOne(name) || LockRows.isOne(name))
+                        .filter(row -> ShardRow.isOne(row) || LockRows.isOne(row))
                         .toList());
     }
 

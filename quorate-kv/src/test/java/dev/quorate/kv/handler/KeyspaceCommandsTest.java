@@ -90,8 +90,11 @@ class KeyspaceCommandsTest {
                         "ROLE")) {
             assertThat(plain.call(command))
                     .as(command)
-                    .startsWith("-HANDED_OVER this cluster is handed over"); }
-assertThat(plain.call("INFO replication")).contains("cluster_role:handed_over").doesNotContain("role:master");
+                    .startsWith("-HANDED_OVER this cluster is handed over");
+        }
+        assertThat(plain.call("INFO replication"))
+                .contains("cluster_role:handed_over")
+                .doesNotContain("role:master");
         assertThat(plain.call("PING")).isEqualTo("+PONG");
     }
 

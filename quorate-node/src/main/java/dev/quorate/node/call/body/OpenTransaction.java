@@ -39,7 +39,7 @@ final class OpenTransaction implements Transaction {
     private final KeyWorkspace workspace;
     private final Set<String> usedServices;
     private final BodyScope scope;
-private @Nullable SlotChecks checks;
+    private @Nullable SlotChecks checks;
 
     /// @param usedServices receives the names of those that the body uses
     OpenTransaction(
@@ -53,12 +53,12 @@ private @Nullable SlotChecks checks;
 
     <R extends @Nullable Object> R run(Function<Transaction, R> body) {
         return scope.run(() -> {
-R result = body.apply(this);
-if (checks != null) {
-checks.checkCommands();
-}
-return result;
-});
+            R result = body.apply(this);
+            if (checks != null) {
+                checks.checkCommands();
+            }
+            return result;
+        });
     }
 
     @Override
@@ -93,10 +93,10 @@ return result;
             throw new IllegalArgumentException("a command must not be empty");
         }
         Bytes own = Bytes.copyOf(command);
-workspace.buffer(KeySlot.of(key), own);
-if (checks != null) {
-checks.add(KeySlot.of(key), own);
-}
+        workspace.buffer(KeySlot.of(key), own);
+        if (checks != null) {
+            checks.add(KeySlot.of(key), own);
+        }
     }
 
     @Override
@@ -114,7 +114,8 @@ checks.add(KeySlot.of(key), own);
             throw new RejectedException(reserved);
         }
         int slot = KeySlot.of(key);
-return (checks == null ? workspace.access().read(slot, own) : checks.read(slot, own)).toByteArray();
+        return (checks == null ? workspace.access().read(slot, own) : checks.read(slot, own))
+                .toByteArray();
     }
 
     @Override
@@ -224,9 +225,11 @@ return (checks == null ? workspace.access().read(slot, own) : checks.read(slot, 
         if (node.machines() instanceof Services) {
             throw new IllegalStateException(
                     "this node hosts services: pass the service to read and write, instead of"
-                            + " bytes"); }
-if (checks == null && ClusterFeature.ALL_VSHARDS_CHECKED.isIn(node.clusterVersion().getAsInt())) {
-checks = new SlotChecks(workspace.access());
-}
-}
+                            + " bytes");
+        }
+        if (checks == null
+                && ClusterFeature.ALL_VSHARDS_CHECKED.isIn(node.clusterVersion().getAsInt())) {
+            checks = new SlotChecks(workspace.access());
+        }
+    }
 }

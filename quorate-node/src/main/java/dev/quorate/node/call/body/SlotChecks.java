@@ -27,7 +27,11 @@ final class SlotChecks {
     ///
     /// @throws IllegalArgumentException if it names a vShard that was not locked with its key's
     Bytes read(int slot, Bytes query) {
-        List<Bytes> replies = access.read(List.of(new SlotBytes(slot, query), slotsOf(slot, /* isQuery= */ true, query)));
+        List<Bytes> replies =
+                access.read(
+                        List.of(
+                                new SlotBytes(slot, query),
+                                slotsOf(slot, /* isQuery= */ true, query)));
         SlotSet locked = SlotSet.ofVShards(access.lockedWith(slot).vshards());
         require("query", replies.getLast(), locked, slot);
         return replies.getFirst();
@@ -38,11 +42,13 @@ final class SlotChecks {
         unchecked.add(slotsOf(slot, /* isQuery= */ false, command));
     }
 
-    /// @throws IllegalArgumentException if a command names a slot that was not locked with its key's
+    /// @throws IllegalArgumentException if a command names a slot that was not locked with its
+    ///   key's
     void checkCommands() {
         for (int from = 0, to = 0; from < unchecked.size(); from = to) {
             long bytes = unchecked.get(to++).content().length();
-            while (to < unchecked.size() && bytes + unchecked.get(to).content().length() <= ROUND_BYTES) {
+            while (to < unchecked.size()
+                    && bytes + unchecked.get(to).content().length() <= ROUND_BYTES) {
                 bytes += unchecked.get(to++).content().length();
             }
             List<SlotBytes> round = List.copyOf(unchecked.subList(from, to));
@@ -55,7 +61,8 @@ final class SlotChecks {
     }
 
     private static SlotBytes slotsOf(int slot, boolean isQuery, Bytes request) {
-        return new SlotBytes(slot, new GroupQuery.Slots(new SlotQuery.SlotsOf(isQuery, request)).encode());
+        return new SlotBytes(
+                slot, new GroupQuery.Slots(new SlotQuery.SlotsOf(isQuery, request)).encode());
     }
 
     private static void require(String kind, Bytes reply, SlotSet locked, int slot) {

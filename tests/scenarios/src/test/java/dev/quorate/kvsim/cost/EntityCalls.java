@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quorate.client.core.CallEnd;
 import dev.quorate.client.core.ClientCommand;
 import dev.quorate.client.core.ClientCore;
+import dev.quorate.client.core.OnceOption;
 import dev.quorate.client.core.SessionClaim;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
@@ -177,7 +178,7 @@ final class EntityCalls {
     }
 
     private void once(int number, String to, Runnable done) {
-        call(transfer(number, to).once("once" + ++idempotencyKeys), done);
+        call(transfer(number, to).once(OnceOption.of("once" + ++idempotencyKeys)), done);
     }
 
     private void measure(CountedCalls calls, String name, CountedCalls.Call call) {

@@ -6,10 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.NodeAdmin;
 import dev.quorate.api.ClusterRole;
+import dev.quorate.client.ClientWatch;
+import dev.quorate.client.QuorateClient;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Tasks;
 import dev.quorate.lock.TimedLock;
+import dev.quorate.kv.KvServer;
+import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.metadata.IssuedNumbers;
@@ -35,6 +39,10 @@ import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -310,6 +318,42 @@ class StandbyIT {
         standby.start(Entities.of(Entity.of("other", 0L)).retire("count"));
 
         assertThat(standby.run("restore", archive)).contains("estored");
+    private static int statusOf(Site site, String probe) throws Exception {
+        URI uri = URI.create(site.admin.url() + probe);
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.discarding())
+                    .statusCode();
+        }
+    }
+
+    @Test
+    void clientsAndProbesFindTheOpenCluster() throws Exception {
+        follow();
+        try (KvServer west = KvServer.start(source.node, ListenerOptions.at("127.0.0.1", 0));
+                KvServer east = KvServer.start(standby.node, ListenerOptions.at("127.0.0.1", 0));
+                QuorateClient client =
+                        QuorateClient.builder(
+                                        "127.0.0.1:" + east.address().getPort(),
+                                        "127.0.0.1:" + west.address().getPort())
+                                .deadline(LIMIT)
+                                .connect();
+                ClientWatch watch = client.entity("count", "a").watch(_ -> {})) {
+            assertThat(client.entity("count", "a").ask(new Add(1))).isEqualTo(2);
+            assertThat(statusOf(source, "/health/active")).isEqualTo(200);
+            assertThat(statusOf(standby, "/health/active")).isEqualTo(503);
+            assertThat(statusOf(standby, "/health/ready")).isEqualTo(200);
+
+            source.run("standby", "hand-over");
+            standby.run("standby", "promote");
+
+            assertThat(client.entity("count", "a").ask(new Add(1))).isEqualTo(3);
+            assertThat(watch.ended())
+                    .failsWithin(LIMIT)
+                    .withThrowableThat()
+                    .withMessageContaining("COMPACTED");
+            assertThat(statusOf(source, "/health/active")).isEqualTo(503);
+            assertThat(statusOf(standby, "/health/active")).isEqualTo(200);
+        }
     }
 
     @Test

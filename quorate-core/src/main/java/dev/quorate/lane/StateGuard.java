@@ -12,13 +12,13 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.ReplicaId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +32,8 @@ public final class StateGuard {
     private final ClusterId cluster;
     private final Map<GroupId, StoredReplica> hosted = new TreeMap<>();
     private final Set<GroupId> ended = new TreeSet<>();
-    private final Map<GroupId, ReplicaId> replicas = new ConcurrentHashMap<>();
-    private final Set<GroupId> accepted = ConcurrentHashMap.newKeySet();
+    private final Map<GroupId, ReplicaId> replicas = Collections.synchronizedMap(new TreeMap<>());
+    private final Set<GroupId> accepted = Collections.synchronizedSet(new TreeSet<>());
 
     /// A state that belongs to another node. The message has the cause and the remedy.
     public static final class ForeignState extends RuntimeException {

@@ -26,6 +26,9 @@ public record SessionCommand(SessionKey key, Bytes command) {
     ///
     /// @throws IllegalArgumentException if it is not a session write
     public static SessionCommand decode(Bytes encoded) {
+        if (isChecked(encoded)) {
+            throw new IllegalArgumentException("a checked write is an entry, and no request");
+        }
         return new SessionCommand(keyOf(encoded), commandOf(encoded));
     }
 

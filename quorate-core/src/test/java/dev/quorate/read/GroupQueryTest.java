@@ -36,7 +36,6 @@ class GroupQueryTest {
         check(new GroupQuery.Application(Bytes.utf8("q")), new BytesWriter().u8('q'));
         check(
                 new GroupQuery.Slots(new SlotQuery.KeptResult(Bytes.utf8("n"))),
-                new GroupQuery.Slots(new SlotQuery.SlotsOf(true, Bytes.utf8("q"))),
                 prefix(0xFC, "tx").u8(3).text("n"));
         check(
                 new RecordedQuery(new NodeId(1), 2, 3, 4, 5),
@@ -54,6 +53,13 @@ class GroupQueryTest {
         check(
                 new ViewRequest.LastChange(VShardSet.of(List.of(new VShardId(2))), List.of("t")),
                 prefix(0xFD, "view").u8(7).i32(1).u8(4).i32(1).text("t"));
+    }
+
+    @Test
+    void theQuestionForSlotsHasTheBytesOfClusterVersionEight() {
+        check(
+                new GroupQuery.Slots(new SlotQuery.SlotsOf(true, Bytes.utf8("q"))),
+                prefix(0xFC, "tx").u8(4).u8(1).text("q"));
     }
 
     /// The reactor decodes what peers send, so no payload may throw.

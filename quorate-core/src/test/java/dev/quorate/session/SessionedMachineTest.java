@@ -8,6 +8,7 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.api.StorageFull;
 import dev.quorate.raft.Entry;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
@@ -283,5 +284,37 @@ class SessionedMachineTest {
                                 write(12, other.boundTo(8)),
                                 write(13, other)))
                 .containsExactly(value(1), repeated(1), value(2), repeated(2));
+    }
+
+    /// Slots 0 and 16 are in vShards 0 and 1, which two groups had at the founding (rule H1).
+    @Test
+    void onlyAnEntryThatIsMarkedAsCheckedNeedsAllItsVShards() {
+        SlotLog log = new SlotLog();
+        FirstShare share = FirstShare.of(2, new GroupId(1));
+        Bytes both = Bytes.utf8("0,16:old");
+        List<Bytes> payloads =
+                List.of(
+                        new SessionCommand(new SessionKey(0, 1, 2, 1, 100), both).encode(),
+                        SessionCommand.checked(
+                                new SessionCommand(new SessionKey(0, 1, 2, 2, 100), both).encode(),
+                                share),
+                        SessionCommand.checkedPlain(both, share),
+                        SessionCommand.checkedPlain(Bytes.utf8("0,32:own"), share),
+                        SessionCommand.checkedPlain(Bytes.utf8("0,32:own"), share));
+
+        new SessionedMachine(log)
+                .apply(
+                        payloads.stream()
+                                .map(payload ->
+                                        new Entry(
+                                                1,
+                                                ++lastIndex,
+                                                lastIndex,
+                                                Entry.Kind.SESSION_COMMAND,
+                                                payload))
+                                .toList());
+
+        assertThat(log.writes).containsExactly("0,16:old", "0,32:own", "0,32:own");
+        assertThat(log.remembered()).hasSize(1);
     }
 }

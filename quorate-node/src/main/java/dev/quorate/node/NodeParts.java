@@ -9,7 +9,6 @@ import dev.quorate.core.NodeEffect.ForMetadata;
 import dev.quorate.core.NodeInput;
 import dev.quorate.lane.JournalWorker;
 import dev.quorate.lane.MetadataWorker;
-import dev.quorate.lane.StateGuard;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
@@ -144,8 +143,7 @@ final class NodeParts {
         drain = start.drain();
         directory = start.directory();
         adapter = new LinkAdapter(mailbox, traces, start.network().offered());
-        StateGuard guard = start.checkStates(factory, opened.journal(), boundary.code());
-        Begun begun = start.begin(opened.journal());
+        Begun begun = start.begin(opened.journal(), factory, boundary.code());
         catalog = begun.catalog();
         health.move(firstState(begun));
         view = new ViewTracker(catalog.cluster(), catalog.self());
@@ -159,13 +157,11 @@ final class NodeParts {
 
         journalForces = opened.forces();
         var journalLog = LaneLogger.of(JournalWorker.class);
-        journal =
-                new JournalWorker(
-                        opened.journal(), guard.following(begun.hosted()), mailbox, journalLog);
+        journal = new JournalWorker(opened.journal(), start.hosted(begun), mailbox, journalLog);
         Lane<List<ForJournal>> journalLane = Lane.start("quorate-journal", journal, opened::close);
         subsystems.handedOver(Subsystem.of("journal", List.of(), STOP_WAIT, journalLane::close));
         Snapshots snapshots = startSnapshots(start, begun, transfer);
-        machines = startMachines(start, begun, factory, guard, snapshots);
+        machines = startMachines(start, begun, factory, snapshots);
         factory.reserveUser().ifPresent(user -> keepReserve(start, core, user));
         start.guardDeployments(begun, factory, core, machines);
         serviceBudget = budgetOf(start.serviceMeter());
@@ -297,11 +293,7 @@ final class NodeParts {
     }
 
     private ApplyLanes startMachines(
-            NodeStart start,
-            Begun begun,
-            StateMachineFactory factory,
-            StateGuard guard,
-            Snapshots snapshots) {
+            NodeStart start, Begun begun, StateMachineFactory factory, Snapshots snapshots) {
         SavedStates states = start.openStates(begun);
         ReplacedStateFiles replaced = new ReplacedStateFiles(directory);
         subsystems.started(
@@ -319,7 +311,6 @@ final class NodeParts {
                 start.machines(
                         begun,
                         factory,
-                        guard,
                         snapshots,
                         states.files(),
                         replaced,

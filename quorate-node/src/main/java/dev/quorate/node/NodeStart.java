@@ -11,6 +11,7 @@ import dev.quorate.core.PlacementConfig;
 import dev.quorate.entity.HandlerCode;
 import dev.quorate.lane.CheckResources;
 import dev.quorate.lane.ReplacedStates;
+import dev.quorate.lane.ReplicaList;
 import dev.quorate.lane.SnapshotExchange;
 import dev.quorate.lane.StateGuard;
 import dev.quorate.lane.StateStore;
@@ -68,6 +69,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
@@ -84,6 +86,7 @@ final class NodeStart {
     private final Network network;
     private final CopyGuard copyGuard;
     private Lineage lineage = Lineage.UNKNOWN;
+    private @Nullable StateGuard guard;
 
     /// Reads the directory and decides how to start; writes nothing.
     ///
@@ -144,20 +147,7 @@ final class NodeStart {
                 config.journal().options(decision.cluster(), decision.self()));
     }
 
-    /// Checks the stored states, before the start changes any file (rule H2).
-    ///
-    /// @throws StartRefused if one is not this node's
-    StateGuard checkStates(StateMachineFactory factory, Journal journal, UserCode code) {
-        StateGuard guard =
-                new StateGuard(
-                        decision.cluster(),
-                        journal.recovered(),
-                        directory.endedGroups(decision, journal));
-        requireOwn(guard, config, factory, code);
-        return guard;
-    }
-
-    /// Like [#checkStates], before a node with an empty directory founds or joins a cluster.
+    /// Refuses stored states before a node with an empty directory founds or joins a cluster.
     static void requireNoState(QuorateConfig config, StateMachineFactory factory) {
         if (!(factory instanceof EntityHost.Unopened unopened)) {
             StateGuard guard = new StateGuard(new ClusterId(0, 0), List.of(), List.of());
@@ -179,13 +169,22 @@ final class NodeStart {
         }
     }
 
-    NodeDirectory.Begun begin(Journal journal) {
+    /// Checks the stored states (rule H2), and only then records the start.
+    NodeDirectory.Begun begin(Journal journal, StateMachineFactory factory, UserCode code) {
+        List<GroupId> ended = directory.endedGroups(decision, journal);
+        guard = new StateGuard(decision.cluster(), journal.recovered(), ended);
+        requireOwn(guard, config, factory, code);
         renewIdentity();
         JournalPosition end = journal.end();
         NodeDirectory.Begun begun = directory.begin(decision, journal);
         lineage = directory.beginLife(begun.catalog(), end);
         copyGuard.begin();
         return begun;
+    }
+
+    /// The list that gets each new replica.
+    ReplicaList hosted(NodeDirectory.Begun begun) {
+        return Objects.requireNonNull(guard).following(begun.hosted());
     }
 
     NodeCore core(NodeDirectory.Begun begun, StateMachineFactory factory) {
@@ -269,13 +268,13 @@ final class NodeStart {
     ApplyLanes machines(
             NodeDirectory.Begun begun,
             StateMachineFactory factory,
-            StateGuard guard,
             SnapshotExchange snapshots,
             StateStore states,
             ReplacedStates replaced,
             Mailbox mailbox,
             UserCode code) {
-        if (guard.mayCleanUp(factory)) {
+        StateGuard checked = Objects.requireNonNull(guard);
+        if (checked.mayCleanUp(factory)) {
             factory.keepOnly(groups(begun));
             code.clearInterrupt("keepOnly of the factory");
         }
@@ -291,7 +290,7 @@ final class NodeStart {
                         mailbox::postResult,
                         mailbox::announceResults);
         if (!(factory instanceof Services)) { // only the node's directory has their states
-            lanes.guardStates(guard);
+            lanes.guardStates(checked);
         }
         return lanes;
     }

@@ -84,8 +84,8 @@ class RemoteCommandsTest {
 
         assertThat(client.call("Q.INFO"))
                 .startsWith("[:2, " + node.view().cluster() + ", :")
-                .endsWith(", " + slots + "]");
-        assertThat(client.call("Q.INFO BRIEF")).endsWith(", " + slots + "]");
+                .endsWith(", " + slots + ", ACTIVE, ]");
+        assertThat(client.call("Q.INFO BRIEF")).endsWith(", " + slots + ", ACTIVE, ]");
         assertThat(client.call("Q.WRITE stock " + role + " Long 2")).isEqualTo("\"2\"");
         assertThat(client.call("q.read stock " + role + " Long 0 timeout 9000")).isEqualTo("\"2\"");
     }
@@ -196,7 +196,9 @@ class RemoteCommandsTest {
                 Q.WRITE lock bad Long 1 | UNKNOWN_TYPE
                 Q.WRITE stock:x bad Long 1 | UNKNOWN_TYPE
                 Q.WRITE stock bad java.lang.Long 1 | UNKNOWN_MESSAGE
-                Q.WRITE stock bad Long 1 SOON | MALFORMED an option must be ID or SERIES or ONCE or TIMEOUT, not 'SOON'
+                Q.WRITE stock bad Long 1 SOON | MALFORMED an option must be ID or SERIES or ONCE or KEEP or TIMEOUT, not 'SOON'
+                Q.WRITE stock bad Long 1 KEEP 5000 | MALFORMED KEEP needs ONCE
+                Q.WRITE stock bad Long 1 ONCE k KEEP 5 | MALFORMED KEEP must be an integer from 1000
                 Q.WRITE stock bad Long 1 ID a | MALFORMED the expiry is missing
                 Q.WRITE stock bad Long 1 ID a 5 | EXPIRED
                 Q.WRITE stock bad Long 1 ID a 9223372036854775807 | MALFORMED the expiry of the id is more

@@ -11,9 +11,10 @@ import dev.quorate.client.QuorateClient;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Tasks;
-import dev.quorate.lock.TimedLock;
 import dev.quorate.kv.KvServer;
 import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.lock.FencedLock;
+import dev.quorate.lock.TimedLock;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.metadata.IssuedNumbers;
@@ -48,6 +49,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -318,6 +320,8 @@ class StandbyIT {
         standby.start(Entities.of(Entity.of("other", 0L)).retire("count"));
 
         assertThat(standby.run("restore", archive)).contains("estored");
+    }
+
     private static int statusOf(Site site, String probe) throws Exception {
         URI uri = URI.create(site.admin.url() + probe);
         try (HttpClient http = HttpClient.newHttpClient()) {
@@ -343,9 +347,22 @@ class StandbyIT {
             assertThat(statusOf(standby, "/health/active")).isEqualTo(503);
             assertThat(statusOf(standby, "/health/ready")).isEqualTo(200);
 
+            FencedLock lock = client.lock("report");
+            TimedLock timed = client.tryLockFor("nightly", HOUR).orElseThrow();
+            AtomicLong term = new AtomicLong();
+            var _ =
+                    client.whileLeader(
+                            "billing", Duration.ofMillis(50), own -> term.set(own.token()));
+            await().atMost(LIMIT).until(() -> term.get() > 0);
+
             source.run("standby", "hand-over");
+            assertThat(lock.lost()).isDone();
+            long lastTerm = term.get();
             standby.run("standby", "promote");
 
+            await().atMost(LIMIT).until(() -> term.get() > lastTerm);
+            assertThat(client.tryLockFor("nightly", HOUR)).isEmpty();
+            assertThat(timed.keepFor(Duration.ZERO)).isTrue();
             assertThat(client.entity("count", "a").ask(new Add(1))).isEqualTo(3);
             assertThat(watch.ended())
                     .failsWithin(LIMIT)

@@ -51,7 +51,8 @@ public record SavedMetadata(
             List<MetadataEntry> entries =
                     new ArrayList<>(IssuedNumbers.raising(view, allSequences, fencingTokens));
             if (surrogates > view.surrogateHighWater()) {
-                entries.add(new MetadataEntry.SurrogateAlloc(view.surrogateHighWater(), surrogates));
+                entries.add(
+                        new MetadataEntry.SurrogateAlloc(view.surrogateHighWater(), surrogates));
             }
             return entries;
         }

@@ -11,8 +11,8 @@ import java.util.List;
 ///
 /// @param epoch under which the vShards are closed; 0 in the entry whose index becomes the epoch
 /// @param closedMicros log time up to which all writes have been; 0 while the vShards close
-/// @param standby one that may have been promoted: its seal was seen, or the operator has forced the
-///   reopening; otherwise empty
+/// @param standby one that may have been promoted: its seal was seen, or the operator has forced
+///   the reopening; otherwise empty
 /// @hidden
 public record HandOverState(Stage stage, long epoch, long closedMicros, String standby)
         implements ClosedState {

@@ -184,15 +184,7 @@ final class NodeParts {
                 "links");
         startGossip();
         peers.start(links);
-        long lastId = catalog.bootEpoch() << BOOT_EPOCH_SHIFT;
-        gateway =
-                new RequestGateway(
-                        reactor,
-                        lastId,
-                        health::whyClosed,
-                        identityWatch::whyYields,
-                        port.sealGate(),
-                        boundary);
+        gateway = newGateway();
         port.open(gateway);
         transactions = new JobRunner(gateway, view, loadMeter, mailbox::post);
         reactor.coordinateFor(transactions);
@@ -205,6 +197,16 @@ final class NodeParts {
         registerAppliers();
         reporter = reporter();
         started = true;
+    }
+
+    private RequestGateway newGateway() {
+        return new RequestGateway(
+                reactor,
+                catalog.bootEpoch() << BOOT_EPOCH_SHIFT,
+                health::whyClosed,
+                identityWatch::whyYields,
+                port.sealGate(),
+                boundary);
     }
 
     /// A node is ready, and takes locks, only after its registration. So that waits for rule S14.

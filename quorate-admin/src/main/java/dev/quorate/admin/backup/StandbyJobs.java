@@ -217,7 +217,8 @@ public final class StandbyJobs implements AutoCloseable {
                         + " is lost.";
             }
             return "This cluster serves again, whatever its standby does. If that takes writes too,"
-                    + " one side's are lost. Its sequences and fencing tokens skip those that the standby may have issued."
+                    + " one side's are lost. Its sequences and fencing tokens skip those that"
+                    + " the standby may have issued."
                     + (state.isSealed()
                             ? " The standby %s was promoted: stop it for good. This cluster's archive ends; begin one in another location."
                                     .formatted(state.standby())

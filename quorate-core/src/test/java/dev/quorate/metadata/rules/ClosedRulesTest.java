@@ -107,7 +107,8 @@ class ClosedRulesTest {
     void aClassOfTasksIsPausedOnlyWhereTheStandbyGetsThePause() {
         MetadataEntry pause = TaskPause.ofClass("Charge");
 
-        assertThat(codeAt(applied(open, put(HandOverState.BEGUN)), 1, pause)).isEqualTo(Code.CONFLICT);
+        assertThat(codeAt(applied(open, put(HandOverState.BEGUN)), 1, pause))
+                .isEqualTo(Code.CONFLICT);
         assertThat(codeAt(following, 1, pause)).isNull();
     }
 

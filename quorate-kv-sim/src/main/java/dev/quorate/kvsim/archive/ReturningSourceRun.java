@@ -55,7 +55,8 @@ public final class ReturningSourceRun {
         cluster.await(what, limit, () -> condition.getAsBoolean() ? "" : source + "; " + standby);
     }
 
-    private void command(SimSite site, String what, SimSite.Command command, BooleanSupplier isDone) {
+    private void command(
+            SimSite site, String what, SimSite.Command command, BooleanSupplier isDone) {
         standby.bank.repeat(
                 Duration.ofMillis(100),
                 () -> {

@@ -145,6 +145,9 @@ public record HandOver(StandbyHost host, ArchiveTiming timing) {
 
     /// Rule S9: a promoted standby may have issued numbers, if only to a job under `whileLeader`.
     private List<MetadataEntry> skipping(MetadataView view) {
-        return SavedMetadata.of(view).skippingNumbers(host.state().nowMicros()).floors().entries(view);
+        return SavedMetadata.of(view)
+                .skippingNumbers(host.state().nowMicros())
+                .floors()
+                .entries(view);
     }
 }

@@ -252,7 +252,9 @@ final class Promotion {
         BackupManifest manifest = claim.kept().manifest();
         SavedMetadata saved = manifest.metadata();
         StateRestore restore = host.restore();
-        MetadataRestore metadata = new MetadataRestore(isExact ? saved : saved.skippingNumbers(host.state().nowMicros()));
+        MetadataRestore metadata =
+                new MetadataRestore(
+                        isExact ? saved : saved.skippingNumbers(host.state().nowMicros()));
         restore.loadMetadata(StandbyState.RESTORE, state.number(), metadata);
         restore.adoptTimedLocks(state, manifest.timedLocks());
         String loss = state.loader().problem();

@@ -7,13 +7,17 @@ import dev.quorate.core.NodeInput;
 import dev.quorate.node.ShardChangeSender.ForGroup;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.runtime.ClientRequest;
+import dev.quorate.node.runtime.MetadataPort;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.node.runtime.RequestQueue;
+import dev.quorate.node.runtime.ViewTracker;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
+import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +36,15 @@ class ShardChangeSenderTest {
     private final ShardChangeSender sender =
             new ShardChangeSender(
                     new RequestGateway(
-                            group, 0, () -> "", () -> "", new NodeBoundary(group::nanos)));
+                            group,
+                            0,
+                            () -> "",
+                            () -> "",
+                            new MetadataPort(
+                                            new ViewTracker(new ClusterId(1, 1), new NodeId(1)),
+                                            new NodeBoundary(group::nanos))
+                                    .sealGate(),
+                            new NodeBoundary(group::nanos)));
 
     @Test
     void lateStepsAreRepeatedTogether() {

@@ -37,13 +37,17 @@ import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.service.Since;
 import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.GroupId;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -322,11 +326,37 @@ class StandbyIT {
         assertThat(standby.run("restore", archive)).contains("estored");
     }
 
+    private static String replyOf(KvServer server, String command) throws IOException {
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), server.address().getPort())) {
+            socket.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.UTF_8));
+            return new BufferedReader(
+                            new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+                    .readLine();
+        }
+    }
+
     private static int statusOf(Site site, String probe) throws Exception {
         URI uri = URI.create(site.admin.url() + probe);
         try (HttpClient http = HttpClient.newHttpClient()) {
             return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.discarding())
                     .statusCode();
+        }
+    }
+
+    @Test
+    void clientsAvoidAClusterThatDoesNotFollowYet() throws Exception {
+        try (KvServer west = KvServer.start(source.node, ListenerOptions.at("127.0.0.1", 0));
+                KvServer east = KvServer.start(standby.node, ListenerOptions.at("127.0.0.1", 0))) {
+            for (int count = 2; count < 12; count++) {
+                try (QuorateClient client =
+                        QuorateClient.builder(
+                                        "127.0.0.1:" + east.address().getPort(),
+                                        "127.0.0.1:" + west.address().getPort())
+                                .connect()) {
+                    assertThat(client.entity("count", "a").ask(new Add(1))).isEqualTo(count);
+                }
+            }
         }
     }
 
@@ -346,6 +376,10 @@ class StandbyIT {
             assertThat(statusOf(source, "/health/active")).isEqualTo(200);
             assertThat(statusOf(standby, "/health/active")).isEqualTo(503);
             assertThat(statusOf(standby, "/health/ready")).isEqualTo(200);
+            for (String command :
+                    List.of("ACL SETUSER guest on", "Q.SESSION OPEN", "Q.KEEP a b 1 1")) {
+                assertThat(replyOf(east, command)).startsWith("-STANDBY");
+            }
 
             FencedLock lock = client.lock("report");
             TimedLock timed = client.tryLockFor("nightly", HOUR).orElseThrow();
@@ -446,16 +480,16 @@ class StandbyIT {
     }
 
     @Test
-    void afterAHoleAStandbyKeepsItsDataUntilItIsCancelled() {
+    void afterAHoleAStandbyKeepsItsDataUntilItBeginsAgainAndNeverOpens() {
         follow();
         source.run("backup", archive, "--stop");
         source.add("a", 1);
         source.run("backup", archive, "--continuous");
         Remedy remedy = Remedy.of(standby.home, Kind.STANDBY_STOPPED, "were not archived");
         assertThat(standby.refusal("restore", archive)).contains("is a standby");
-        assertThat(remedy.run("--cancel")).contains("empty");
-        assertThat(standby.node.entities(COUNT).askEach(new Get())).isEmpty();
-        standby.run("standby", "follow", archive);
+        assertThat(standby.refusal("restore", "--cancel")).contains("--again");
+        assertThat(remedy.run("--again")).contains("serves no clients");
+        requireClosed(standby, ClusterRole.STANDBY);
         standby.awaitWrites();
         assertThat(standby.run("standby", "promote", "--force", "--no-seal", "--dry-run"))
                 .contains("Leave out --no-seal");

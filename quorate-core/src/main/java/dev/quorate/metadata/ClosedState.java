@@ -68,10 +68,6 @@ public sealed interface ClosedState permits StandbyState, HandOverState {
     /// Why clients and other operations are refused, and what to do.
     String refusal();
 
-    /// Whether only a source may change the users: they are a copy, or a standby would miss the
-    /// change (rule S13).
-    boolean refusesUsers();
-
     /// The content of the value.
     Bytes encode();
 

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// - **U1** A start with a file replaces `nopass` in the rules of the Redis user `default`.
 /// - **U2** The file's password in these rules follows the file. Other passwords stay.
 /// - **U3** The published password remains until the last node with a file starts without one.
-/// - **U4** A restore never replaces or removes a credential of the cluster.
+/// - **U4** A restore never replaces or removes a credential of the cluster, except a password file
+///   that the backup has too, and has revoked.
 /// - **U5** While the file's password is not in force, [#standing] reports it.
 ///
 /// @param settings of the cluster
@@ -182,8 +183,10 @@ public record Credentials(Map<String, String> settings) {
         if (!name.equals(DEFAULT_USER) || chosen.isEmpty()) {
             return chosen;
         }
-        if (publishedHash().isEmpty()) {
-            return closed(chosen, new Credentials(saved).publishedHash());
+        String savedHash = new Credentials(saved).publishedHash();
+        // with the same file, the backup's rules are newer: they may have revoked its password
+        if (publishedHash().isEmpty() || publishedHash().equals(savedHash)) {
+            return closed(chosen, savedHash);
         }
         // the backup may restrict the rights, but the password is the cluster's
         return present.isEmpty() || isOpen ? withOnly(chosen, publishedHash()) : present;

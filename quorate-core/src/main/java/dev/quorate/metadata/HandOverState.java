@@ -89,11 +89,6 @@ public record HandOverState(Stage stage, long epoch, long closedMicros, String s
     }
 
     @Override
-    public boolean refusesUsers() {
-        return !isSealed();
-    }
-
-    @Override
     public Bytes encode() {
         return new BytesWriter()
                 .u8(TAG)

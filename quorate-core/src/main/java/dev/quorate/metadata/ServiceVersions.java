@@ -32,6 +32,11 @@ public record ServiceVersions(MetadataView view) {
                 : active(service) >= version;
     }
 
+    /// Whether any service or entity type has been written.
+    public boolean isAnyUsed() {
+        return !view.registry().valuesOf(ACTIVE).isEmpty();
+    }
+
     /// The nodes for which the first use of a version must wait.
     public List<NodeId> lacking(String service, int version) {
         if (version == 1) {

@@ -214,11 +214,6 @@ public record StandbyState(
     }
 
     @Override
-    public boolean refusesUsers() {
-        return true;
-    }
-
-    @Override
     public Bytes encode() {
         BytesWriter out =
                 new BytesWriter().u8(TAG).i64(number).choice(List.of(Stage.values()), stage);

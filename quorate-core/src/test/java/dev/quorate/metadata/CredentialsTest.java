@@ -110,4 +110,17 @@ class CredentialsTest {
         assertThat(withFile.mirroring(Map.of(user, "on nopass")))
                 .isEqualTo(Map.of(user, "on #own"));
     }
+
+    /// Rule U4.
+    @Test
+    void aRestoreKeepsTheRevocationOfAFileThatBothClustersHave() {
+        String user = Credentials.DEFAULT_USER;
+        String file = ClusterSettings.REDIS_PASSWORD;
+        Map<String, String> saved = Map.of(user, "off #rotated +get", file, "backup leaked");
+
+        assertThat(new Credentials(Map.of(file, "n1 leaked")).restored(user, saved))
+                .isEqualTo("off #rotated +get");
+        assertThat(new Credentials(Map.of(file, "n1 fresh")).restored(user, saved))
+                .isEqualTo("on #fresh +get");
+    }
 }

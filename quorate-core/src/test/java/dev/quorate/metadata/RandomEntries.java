@@ -262,7 +262,8 @@ final class RandomEntries {
     }
 
     private MetadataEntry nodeKey(EntryKind kind, MetadataView view) {
-        NodeId id = anyNode();
+        List<Identities.StagedKey> all = view.identities().staged();
+        NodeId id = all.isEmpty() || random.nextInt(3) == 0 ? anyNode() : pick(all).node();
         NodeInfo node = view.topology().node(id);
         Bytes current = node == null || node.spkiPin().isEmpty() ? pin(1) : node.spkiPin();
         Bytes staged = view.identities().stagedKey(id);

@@ -55,6 +55,14 @@ public interface Cluster {
         return closed == null ? ClusterRole.ACTIVE : closed.role();
     }
 
+    /// Whether the cluster is open, and has neither an archive, a source, nor a written entity or
+    /// service. So is one that is about to become a standby.
+    ///
+    /// @hidden
+    default boolean isNew() {
+        return false;
+    }
+
     /// The id of the cluster whose standby this one is, or was until its promotion; empty for none.
     ///
     /// @hidden

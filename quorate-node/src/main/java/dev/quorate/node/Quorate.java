@@ -318,6 +318,12 @@ public final class Quorate implements Cluster, AutoCloseable {
         return parts.groupZero().source();
     }
 
+    /// @hidden
+    @Override
+    public boolean isNew() {
+        return parts.groupZero().isNew();
+    }
+
     @Override
     public Shards shards() {
         return shards;
@@ -378,6 +384,11 @@ public final class Quorate implements Cluster, AutoCloseable {
             @Override
             public String source() {
                 return Quorate.this.source();
+            }
+
+            @Override
+            public boolean isNew() {
+                return Quorate.this.isNew();
             }
 
             @Override

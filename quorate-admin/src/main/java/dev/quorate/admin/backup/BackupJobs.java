@@ -103,13 +103,10 @@ public final class BackupJobs implements AutoCloseable {
     /// Starts to make this empty cluster the standby of an archive.
     ///
     /// @throws IllegalArgumentException if another job runs
-    public void follow(TargetAddress source) {
-        start("restore", source, () -> standby.follow(source));
-    }
-
-    /// Whether this cluster is a standby.
-    public boolean isStandby() {
-        return node.role() == ClusterRole.STANDBY;
+    ///
+    /// @param isAgain whether this standby drops its data first
+    public void follow(TargetAddress source, boolean isAgain) {
+        start("restore", source, () -> standby.follow(source, isAgain));
     }
 
     private void requireOpen() {
@@ -525,6 +522,12 @@ public final class BackupJobs implements AutoCloseable {
     ///
     /// @throws IllegalArgumentException if there is none, or the cluster does not answer
     public void cancelRestore() {
+        if (node.role() == ClusterRole.STANDBY) {
+            throw new IllegalArgumentException(
+                    "This cluster is a standby, and would serve beside its source. To load its data"
+                        + " anew, run `quorate standby follow LOCATION --again`. To end it, stop"
+                        + " and delete its nodes.");
+        }
         boolean wasRunning = cancel("restore");
         try {
             if (!StateRestore.of(node).cancel() && !wasRunning) {

@@ -76,10 +76,10 @@ public final class StandbyJobs implements AutoCloseable {
         }
     }
 
-    String follow(TargetAddress source) throws IOException {
+    String follow(TargetAddress source, boolean isAgain) throws IOException {
         requireLoader();
         SortedSet<String> removed = users();
-        StandbyState state = commands.follow(source);
+        StandbyState state = isAgain ? commands.followAgain(source) : commands.follow(source);
         driver.wake();
         removed.removeAll(users());
         return "This cluster is the standby of cluster %s, has its users, and serves no clients.%s It loads the backup of %s, and then all later changes. `quorate standby status` shows how far it is."

@@ -68,13 +68,10 @@ public final class BackupsService implements HttpService {
     }
 
     private Done cancelRestore() {
-        boolean wasStandby = jobs.isStandby();
         jobs.cancelRestore();
         return new Done(
-                wasStandby
-                        ? "This cluster is no standby any more. It is empty, and serves clients."
-                        : "The restore is cancelled. vShards that were loaded keep their keys; in"
-                                + " the store, FLUSHALL removes them.");
+                "The restore is cancelled. vShards that were loaded keep their keys; in"
+                        + " the store, FLUSHALL removes them.");
     }
 
     private Done stop(TargetAddress directory, boolean forces) throws IOException {

@@ -3,6 +3,7 @@ package dev.quorate.admin.http;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.api.Outcome;
 import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Credentials;
 import dev.quorate.metadata.MetadataCodec;
@@ -63,6 +64,10 @@ public final class RedisUsersService implements HttpService {
         if (ObserverRights.isObserver(view, node.view().self())) {
             throw new IllegalArgumentException(
                     "An observer cannot change users: use another node.");
+        }
+        ClosedState closed = ClosedState.in(view);
+        if (closed != null) {
+            throw new IllegalArgumentException("No user is changed: " + closed.refusal() + ".");
         }
         requireFileInForce(view);
         byte[] random = new byte[PASSWORD_BYTES];

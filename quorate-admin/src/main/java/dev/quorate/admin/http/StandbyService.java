@@ -106,7 +106,9 @@ public final class StandbyService implements HttpService {
     ///
     /// @param directory an absolute path on the nodes' machines, or `s3://BUCKET/PREFIX`
     /// @param keyFile an absolute path there; absent without encryption
-    public record FollowRequest(String directory, @Nullable String keyFile) {}
+    /// @param again lets a standby drop its data, and begin with the latest backup
+    public record FollowRequest(
+            String directory, @Nullable String keyFile, @Nullable Boolean again) {}
 
     /// A promotion.
     ///
@@ -157,7 +159,7 @@ public final class StandbyService implements HttpService {
     private Done follow(FollowRequest body) throws IOException {
         TargetAddress source =
                 new RestoreSource(body.directory(), /* at= */ null, body.keyFile()).address();
-        jobs.follow(source);
+        jobs.follow(source, isSet(body.again()));
         return new Done("The standby is being set up: " + source + ".");
     }
 

@@ -55,7 +55,7 @@ public final class RestoreCommand implements Callable<Integer> {
             names = "--cancel",
             description =
                     "Ends an incomplete restore. vShards that were not loaded yet are empty"
-                            + " afterwards. Also ends a standby, and empties it.")
+                            + " afterwards.")
     private boolean cancels;
 
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -97,7 +97,7 @@ public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (cancels) {
-            confirmIfStandby();
+            confirmation.require("Cancel the restore, and leave its other vShards empty?");
             return BackupCommand.cancel(options, AdminApi.RESTORE_CANCEL);
         }
         BackupCommand.requireDirectory(spec);
@@ -121,19 +121,6 @@ public final class RestoreCommand implements Callable<Integer> {
         options.errors().flush();
         reportPause();
         return status;
-    }
-
-    private void confirmIfStandby() {
-        String location;
-        try {
-            location = StandbyCommand.statusOf(options).location();
-        } catch (CommandFailure _) {
-            return; // a node of an earlier release is no standby
-        }
-        if (!location.isEmpty()) {
-            confirmation.require(
-                    "This cluster is the standby of " + location + ". Delete all its data?");
-        }
     }
 
     private void reportPause() {

@@ -71,7 +71,7 @@ public final class StandbyCommand {
                 "Makes this empty cluster the standby of the cluster that archives its changes in"
                         + " LOCATION.",
                 "It loads the latest backup and all later changes, and serves no clients until it"
-                        + " is promoted. `quorate restore --cancel` ends that, and empties it."
+                        + " is promoted."
             })
     static final class Follow implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();
@@ -87,6 +87,15 @@ public final class StandbyCommand {
                 description = "The keys of an encrypted archive, at this path on every node.")
         private @Nullable String keyFile;
 
+        @Option(
+                names = "--again",
+                description =
+                        "On a standby: deletes its data, and begins with the latest backup. It"
+                                + " stays closed.")
+        private boolean isAgain;
+
+        @Mixin private Confirmation confirmation = new Confirmation();
+
         @SuppressWarnings("NullAway.Init") // set by picocli
         @Spec
         private CommandSpec spec;
@@ -94,11 +103,16 @@ public final class StandbyCommand {
         @Override
         public Integer call() {
             TargetAddress address = BackupCommand.address(spec, location, keyFile);
+            if (isAgain) {
+                confirmation.require("Delete all data of this standby, and load it anew?");
+            }
             return BackupCommand.run(
                     options,
                     AdminApi.STANDBY_FOLLOW,
                     new FollowRequest(
-                            address.location(), keyFile == null ? null : address.keyFile()),
+                            address.location(),
+                            keyFile == null ? null : address.keyFile(),
+                            isAgain ? true : null),
                     address.location());
         }
     }

@@ -49,6 +49,12 @@ final class ClusterMap {
         RELATED
     }
 
+    /// Whether a reply is from a cluster that nothing has used yet. It may be about to become a
+    /// standby.
+    static boolean isOfNewCluster(RespValue info) {
+        return textAt(info, ROLE).equals("NEW");
+    }
+
     /// @throws IllegalStateException if the reply is malformed, or from an unrelated cluster
     Relation relationOf(RespValue info) {
         String id = info.at(1).text();

@@ -42,6 +42,7 @@ final class NodeConnections {
     private final Map<String, Outage> outages = new LinkedHashMap<>();
     final WaitingCalls waiting = new WaitingCalls();
     private final ClientObserver observer;
+    private boolean isComparing;
     private long lastId;
     private long refreshNanos;
     private boolean isChecking;
@@ -78,7 +79,7 @@ final class NodeConnections {
     ///
     /// @param avoided the address of an attempt that has failed; used only if no other one is ready
     @Nullable NodeConnection choose(ClientCommand command, String avoided) {
-        NodeConnection chosen = find(command, avoided);
+        NodeConnection chosen = isComparing ? null : find(command, avoided);
         if (chosen != null) {
             chosen.usedNanos = timers.nanos();
         }
@@ -305,10 +306,15 @@ final class NodeConnections {
 
     /// The client leaves its cluster only if that is closed, or serves it no more (rule C14).
     private void loggedIn(NodeConnection connection, RespValue info) {
-        ClusterMap.Relation relation = map.relationOf(info);
+        boolean isBetter =
+                isComparing
+                        && !ClusterMap.isOfNewCluster(info)
+                        && !info.at(1).text().equals(map.cluster());
+        ClusterMap.Relation relation =
+                isBetter ? ClusterMap.Relation.SUCCESSOR : map.relationOf(info);
         boolean moves =
                 relation == ClusterMap.Relation.SUCCESSOR
-                        && (map.isClosed() || !isServedBeside(connection));
+                        && (isBetter || map.isClosed() || !isServedBeside(connection));
         if (!moves && (connection.isSearching || relation != ClusterMap.Relation.OWN)) {
             drop(
                     connection,
@@ -327,8 +333,20 @@ final class NodeConnections {
         if (moves) {
             connection.isSearching = false;
             leave(former, connection);
+        } else if (former.isEmpty() && ClusterMap.isOfNewCluster(info) && map.seeds().size() > 1) {
+            compareClusters();
         }
         waiting.wakeAll();
+    }
+
+    /// Holds all calls back until the other addresses have replied: one may lead to the cluster
+    /// with the data, whose standby this one is going to be (rule C14).
+    private void compareClusters() {
+        isComparing = true;
+        search.then(() -> {
+            isComparing = false;
+            waiting.wakeAll();
+        });
     }
 
     private boolean isServedBeside(NodeConnection connection) {
@@ -346,8 +364,10 @@ final class NodeConnections {
             one.close()
                     .forEach(attempt -> attempt.broke(one.address + ": its cluster was replaced"));
         }
-        observer.clusterChanged(former, map.cluster());
-        onMove.run();
+        if (!isComparing) {
+            observer.clusterChanged(former, map.cluster());
+            onMove.run();
+        }
         search.end();
     }
 

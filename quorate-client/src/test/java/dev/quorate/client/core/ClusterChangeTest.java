@@ -100,7 +100,7 @@ class ClusterChangeTest {
                             String.join(" ", words.subList(2, words.size())));
             if (sent.text.startsWith("Q.INFO")) {
                 automatic.add(() -> push(sent, info));
-            } else if (site.role.equals("ACTIVE")) {
+            } else if (!ClusterMap.isClosedRole(site.role)) {
                 site.served.add(sent);
             } else {
                 automatic.add(() -> push(sent, "-" + site.role + " closed"));
@@ -177,6 +177,26 @@ class ClusterChangeTest {
         }
 
         assertThat(ends).hasSize(8).allMatch(CallEnd.Replied.class::isInstance);
+    }
+
+    @Test
+    void aNewClientPrefersTheClusterInUseToOneThatDoesNotFollowYet() {
+        east.role = "NEW";
+        east.source = "";
+        for (int seed = 0; seed < 8; seed++) {
+            open.clear();
+            core = clientOf(seed, "w:1", "e:1");
+            write("k");
+            assertThat(east.served).isEmpty();
+            reply(west, "+1");
+        }
+        assertThat(ends).hasSize(8).allMatch(CallEnd.Replied.class::isInstance);
+
+        west.isUp = false;
+        open.clear();
+        core = clientOf(1, "w:1", "e:1");
+        write("k");
+        assertThat(east.served).as("a new cluster alone is used").hasSize(1);
     }
 
     @Test

@@ -92,10 +92,7 @@ final class ClosedRules {
     private static @Nullable Rejected refusalOfUsers(MetadataDraft draft) {
         RegistryValue stored = draft.registry.value(ClosedState.KEY);
         ClosedState closed = ClosedState.of(stored);
-        if (stored == null
-                || closed == null
-                || !closed.refusesUsers()
-                || stored.changedIndex() == draft.index) {
+        if (stored == null || closed == null || stored.changedIndex() == draft.index) {
             return null;
         }
         return conflict(

@@ -97,10 +97,11 @@ class ClosedRulesTest {
 
     /// Rule S13.
     @Test
-    void usersChangeWithTheStateOfAStandbyAndAfterASeal() {
+    void usersChangeOnlyWithTheStateOfAStandby() {
         assertThat(codeAt(following, 1, new MetadataEntry.Batch(List.of(put(standby), USER))))
                 .isNull();
-        assertThat(codeAt(applied(open, put(HandOverState.fencing("other"))), 1, USER)).isNull();
+        assertThat(codeAt(applied(open, put(HandOverState.fencing("other"))), 1, USER))
+                .isEqualTo(Code.CONFLICT);
     }
 
     @Test

@@ -1,7 +1,6 @@
 package dev.quorate.kvsim.archive;
 
 import dev.quorate.kvsim.cluster.StoreProcess;
-import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
@@ -43,13 +42,13 @@ final class SimUsers {
         }
     }
 
-    /// Notes the users that a standby may get. Those of a sealed source are its own.
+    /// Notes the users that a standby may get.
     void sourceChanged(SimSite source) {
-        ClosedState closed = source.state();
-        if (closed == null || closed.refusesUsers()) {
-            lastOfSource = of(source.view);
-            ofSource.add(lastOfSource);
+        if (source.state() != null && !of(source.view).equals(lastOfSource)) {
+            throw source.cluster.unsafe("a closed source has changed its users");
         }
+        lastOfSource = of(source.view);
+        ofSource.add(lastOfSource);
     }
 
     void standbyChanged(SimSite site) {

@@ -289,7 +289,11 @@ public final class StandbyRun {
                         && isLost(state)
                         && source.state() == null
                         && state.stage().compareTo(StandbyState.Stage.FOLLOWING) <= 0)) {
-            cancel(site);
+            if (isCancelling || !cluster.hasEdition(4)) {
+                cancel(site);
+            } else {
+                followAgain(site);
+            }
         } else if (site.state() == null) {
             if (cancelled.remove(site)) {
                 bank.count("standbys that begin again");
@@ -302,6 +306,16 @@ public final class StandbyRun {
         }
     }
 
+    private void followAgain(SimSite site) {
+        site.command(
+                "follow again",
+                host -> {
+                    var _ = new StandbyCommands(host).followAgain(ArchiveRun.TARGET);
+                    bank.count("standbys that begin again while closed");
+                });
+    }
+
+    /// An operator can cancel only a `follow` that has not stored its state; that may race.
     private void cancel(SimSite site) {
         cancelled.add(site);
         site.command(
@@ -337,7 +351,11 @@ public final class StandbyRun {
                 && source.state() == null
                 && isStriking
                 && random.chance(0.2)) {
-            cancel(site);
+            if (cluster.hasEdition(4) && random.nextBoolean()) {
+                followAgain(site);
+            } else {
+                cancel(site);
+            }
         } else if (site.state() instanceof HandOverState && !site.bank.nodes().isEmpty()) {
             site.cluster.propose(
                     site.bank.nodes().getFirst(),

@@ -105,8 +105,7 @@ public final class SharedPassword {
         if ((publishedIndex >= 0 || hash.isEmpty()) && entry() == null) {
             return true;
         }
-        ClosedState closed = ClosedState.in(views.get());
-        if (closed != null && closed.refusesUsers()) {
+        if (ClosedState.in(views.get()) != null) {
             return false; // the file applies on this node meanwhile
         }
         // a view that is still being replayed would bring old rules back

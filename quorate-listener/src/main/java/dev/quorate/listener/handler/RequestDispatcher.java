@@ -43,6 +43,11 @@ public class RequestDispatcher {
 
     private static final Set<String> NEEDS_DATA =
             Set.of(
+                    "role",
+                    "acl setuser",
+                    "acl deluser",
+                    "q.session open",
+                    "q.keep",
                     "q.write",
                     "q.read",
                     "q.batch",
@@ -138,17 +143,24 @@ public class RequestDispatcher {
     /// it. The error's code is the role.
     private void requireOpenCluster(CommandSpec spec, List<Bytes> request) throws RefusedException {
         ClosedState closed = cluster.closed();
-        if (closed != null
-                && (spec.group() == CommandGroup.QUORATE
-                        ? NEEDS_DATA.contains(spec.name())
-                        : spec.has(CommandFlag.WRITE)
-                                || spec.has(CommandFlag.READONLY)
-                                || spec.has(CommandFlag.PUBSUB)
-                                || spec.name().equals("role")
-                                || spec.name().startsWith("sentinel")
-                                || !spec.keys(request).isEmpty())) {
+        if (closed != null && needsOpenCluster(spec, request)) {
             throw RefusedException.because(closed.role() + " " + closed.refusal());
         }
+    }
+
+    private static boolean needsOpenCluster(CommandSpec spec, List<Bytes> request) {
+        String subcommand = request.size() > 1 ? CommandSpec.lower(request.get(1)) : "";
+        if (NEEDS_DATA.contains(spec.name())
+                || NEEDS_DATA.contains(spec.name() + " " + subcommand)) {
+            return true;
+        }
+        return spec.group() != CommandGroup.QUORATE
+                && (spec.group() == CommandGroup.SCRIPTING
+                        || spec.has(CommandFlag.WRITE)
+                        || spec.has(CommandFlag.READONLY)
+                        || spec.has(CommandFlag.PUBSUB)
+                        || spec.name().startsWith("sentinel")
+                        || !spec.keys(request).isEmpty());
     }
 
     /// Refuses a request, and with it the transaction that it is part of.

@@ -88,7 +88,7 @@ public final class RemoteReplies {
                 Reply.text(topology.view().cluster().toString()),
                 new Reply.Int(logMicros),
                 new Reply.Sequence(slots),
-                Reply.text(cluster.role().name()),
+                Reply.text(cluster.isNew() ? "NEW" : cluster.role().name()),
                 Reply.text(cluster.source()));
     }
 

@@ -32,9 +32,8 @@ final class StandbyProblems {
                             "cluster",
                             "The standby has stopped, and keeps what it has: "
                                     + BackupProblems.ended(loader.problem()),
-                            "Remove the cause, and it continues. If the changes are gone, run"
-                                + " `quorate restore --cancel` and follow again, but only while the"
-                                + " source runs."));
+                            "Remove the cause, and it continues. If the changes are gone, run `quorate standby follow %s --again`, but only while the source runs."
+                                    .formatted(state.source().target().arguments())));
         }
         if (state.stage() == StandbyState.Stage.COPYING) {
             return List.of(

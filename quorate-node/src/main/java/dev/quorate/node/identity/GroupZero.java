@@ -1,10 +1,12 @@
 package dev.quorate.node.identity;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.ServiceVersions;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
@@ -75,6 +77,15 @@ public interface GroupZero {
         return closed() instanceof StandbyState standby
                 ? standby.source().cluster()
                 : view().settings().getOrDefault(StandbyState.SOURCE, "");
+    }
+
+    /// See [dev.quorate.node.Cluster#isNew].
+    default boolean isNew() {
+        MetadataView view = view();
+        return closed() == null
+                && source().isEmpty()
+                && !ArchiveSettings.isOn(view)
+                && !new ServiceVersions(view).isAnyUsed();
     }
 
     /// Proposes an entry and waits for the outcome, for some seconds at most.

@@ -70,7 +70,8 @@ final class Promotion {
                     isForced
                             ? ""
                             : "the source has not handed over, or has cancelled that: run `quorate"
-                                  + " standby hand-over` there. If the source is lost, add --force";
+                                    + " standby hand-over` there, and wait for its end. Only if the"
+                                    + " source is lost, add --force";
         };
     }
 
@@ -224,7 +225,7 @@ final class Promotion {
         if (!state.isWhole()) {
             throw new BackupFailed(
                     "the archive ends before a state that the source has had, so the standby cannot"
-                            + " open: restore a backup instead");
+                            + " open: restore a backup into a new cluster instead");
         }
         claim.requireReadable(claim.kept().manifest());
         // S12: those of the time before `follow` have tokens below the source's

@@ -17,6 +17,7 @@ import dev.quorate.types.ClusterFeature;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// What an operator asks of a standby. Each command records a state, on which the [StandbyDriver]s
@@ -38,19 +39,55 @@ public record StandbyCommands(StandbyHost host) {
         ClosedStates states = host.state().closedStates();
         MetadataView view = states.confirmedView();
         requireVersion(view);
-        BackupPlans.Target stored = new BackupPlans.Target(target.location(), target.keyFile());
         if (ClosedState.in(view) instanceof StandbyState present) {
-            if (present.source().target().equals(stored)) {
+            if (TargetAddress.of(present.source().target()).equals(target)) {
                 return present;
             }
             throw new BackupFailed(
-                    "this cluster follows %s already. `quorate restore --cancel` ends that, and empties it"
+                    "this cluster follows %s already. Add --again to replace its data"
                             .formatted(present.source().target().arguments()));
         }
         if (ArchiveSettings.isOn(view)) {
             throw new BackupFailed(
                     "this cluster writes an archive itself: run this command on a new cluster");
         }
+        BaseCopy.Chosen base = chooseBase(target, view);
+        BackupManifest manifest = base.metadata().manifest();
+        if (manifest.owners().stream().distinct().count() > 1
+                && host.restore().incomplete() == null) {
+            host.export().requireEmpty();
+            host.endCompactness();
+        }
+        long number = ClusterImport.beginStandby(host.restore(), host.export(), manifest);
+        StandbyState state = beginning(number, target, base, StandbyState.Loader.FIRST_ATTEMPT);
+        states.replace(null, state, base.metadata().entries(states.confirmedView()));
+        return state;
+    }
+
+    /// Lets this standby drop its data, and begin again with the latest backup. It stays closed
+    /// meanwhile, since its source serves (rule S10).
+    public StandbyState followAgain(TargetAddress target) throws IOException {
+        ClosedStates states = host.state().closedStates();
+        StandbyState checked = standby();
+        BaseCopy.Chosen base = chooseBase(target, states.confirmedView());
+        host.restore().requireReadable(base.metadata().manifest().shapes());
+        return change(
+                checked,
+                present -> {
+                    if (present.stage().compareTo(StandbyState.Stage.FOLLOWING) > 0) {
+                        throw new BackupFailed(
+                                "this standby is being promoted, and may have sealed its archive:"
+                                        + " let a new cluster follow instead");
+                    }
+                    StandbyState next =
+                            beginning(
+                                    present.number(), target, base, present.loader().attempt() + 1);
+                    states.replace(present, next, base.metadata().entries(states.confirmedView()));
+                    return next;
+                });
+    }
+
+    private BaseCopy.Chosen chooseBase(TargetAddress target, MetadataView view) throws IOException {
         BackupCatalog catalog = host.open(target);
         BaseCopy.Chosen base = BaseCopy.choose(catalog, followable(catalog), /* failed= */ null);
         if (!catalog.keys().id().isEmpty() && base.description().keyId().isEmpty()) {
@@ -58,30 +95,27 @@ public record StandbyCommands(StandbyHost host) {
                     catalog + " is not encrypted: if you expect that, leave out --key-file");
         }
         base.backup().requireVersion(view.version());
-        BackupManifest manifest = base.metadata().manifest();
         var _ = base.metadata().entries(view);
-        if (manifest.owners().stream().distinct().count() > 1
-                && host.restore().incomplete() == null) {
-            host.export().requireEmpty();
-            host.endCompactness();
-        }
-        long number = ClusterImport.beginStandby(host.restore(), host.export(), manifest);
-        StandbyState state =
-                new StandbyState(
-                        number,
-                        StandbyState.Stage.COPYING,
-                        new StandbyState.Source(
-                                stored, base.description().cluster(), base.history()),
-                        base.base(),
-                        base.progress(),
-                        new StandbyState.Loader(
-                                host.self(),
-                                StandbyState.Loader.FIRST_ATTEMPT,
-                                host.state().nowMicros(),
-                                "",
-                                /* isStopped= */ false));
-        states.replace(null, state, base.metadata().entries(states.confirmedView()));
-        return state;
+        return base;
+    }
+
+    private StandbyState beginning(
+            long number, TargetAddress target, BaseCopy.Chosen base, long attempt) {
+        return new StandbyState(
+                number,
+                StandbyState.Stage.COPYING,
+                new StandbyState.Source(
+                        new BackupPlans.Target(target.location(), target.keyFile()),
+                        base.description().cluster(),
+                        base.history()),
+                base.base(),
+                base.progress(),
+                new StandbyState.Loader(
+                        host.self(),
+                        attempt,
+                        host.state().nowMicros(),
+                        "",
+                        /* isStopped= */ false));
     }
 
     private ArchiveSegment.Header followable(BackupCatalog catalog) throws IOException {
@@ -156,21 +190,33 @@ public record StandbyCommands(StandbyHost host) {
     public void promote(StandbyState.Stage mode) throws IOException {
         StandbyState checked = standby();
         var _ = check(checked, mode);
+        var _ =
+                change(
+                        checked,
+                        state -> {
+                            if (state.stage() == StandbyState.Stage.COPYING) {
+                                throw new BackupFailed("the standby has begun again meanwhile");
+                            }
+                            StandbyState.Stage stage =
+                                    Collections.max(List.of(state.stage(), mode));
+                            StandbyState next =
+                                    (stage == StandbyState.Stage.OPENING ? state : state.working())
+                                            .at(stage)
+                                            .claimedBy(host.self(), host.state().nowMicros());
+                            host.state().closedStates().replace(state, next);
+                            return next;
+                        });
+    }
+
+    /// Repeats a replacement of the present state, which the loader may overtake.
+    private StandbyState change(StandbyState checked, UnaryOperator<StandbyState> replacement) {
         for (int attempts = 1; ; attempts++) {
             StandbyState state = standby();
             if (state.number() != checked.number()) {
                 throw new BackupFailed("the standby was cancelled meanwhile");
             }
-            StandbyState.Stage next = Collections.max(List.of(state.stage(), mode));
             try {
-                host.state()
-                        .closedStates()
-                        .replace(
-                                state,
-                                (next == StandbyState.Stage.OPENING ? state : state.working())
-                                        .at(next)
-                                        .claimedBy(host.self(), host.state().nowMicros()));
-                return;
+                return replacement.apply(state);
             } catch (WholeState.Failed overtaken) {
                 if (attempts == ATTEMPTS_MAX) {
                     throw overtaken;

@@ -103,10 +103,13 @@ public final class BackupJobs implements AutoCloseable {
     /// Starts to make this empty cluster the standby of an archive.
     ///
     /// @throws IllegalArgumentException if another job runs
-    ///
-    /// @param isAgain whether this standby drops its data first
-    public void follow(TargetAddress source, boolean isAgain) {
-        start("restore", source, () -> standby.follow(source, isAgain));
+    public void follow(TargetAddress source) {
+        start("restore", source, () -> standby.follow(source, /* isAgain= */ false));
+    }
+
+    /// Like [#follow], for a standby that drops its data first.
+    public void followAgain(TargetAddress source) {
+        start("restore", source, () -> standby.follow(source, /* isAgain= */ true));
     }
 
     private void requireOpen() {

@@ -159,7 +159,11 @@ public final class StandbyService implements HttpService {
     private Done follow(FollowRequest body) throws IOException {
         TargetAddress source =
                 new RestoreSource(body.directory(), /* at= */ null, body.keyFile()).address();
-        jobs.follow(source, isSet(body.again()));
+        if (isSet(body.again())) {
+            jobs.followAgain(source);
+        } else {
+            jobs.follow(source);
+        }
         return new Done("The standby is being set up: " + source + ".");
     }
 

@@ -482,6 +482,10 @@ class StandbyIT {
     @Test
     void afterAHoleAStandbyKeepsItsDataUntilItBeginsAgainAndNeverOpens() {
         follow();
+        source.add("b", 1);
+        standby.awaitWrites();
+        assertThat(standby.refusal("standby", "follow", archive, "--again"))
+                .contains("later writes than the latest backup");
         source.run("backup", archive, "--stop");
         source.add("a", 1);
         source.run("backup", archive, "--continuous");

@@ -4,6 +4,7 @@ import static dev.quorate.coordination.CoordinationContext.BACKOFF_NANOS;
 import static dev.quorate.coordination.CoordinationContext.SECOND_NANOS;
 
 import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.QueuedClaim;
@@ -46,6 +47,7 @@ final class NodeLockSession {
     private @Nullable RetriedProposal renewal;
     private long retryNanos;
     private long sweepNanos;
+    private long outdatedToken;
     private boolean wasUsed;
 
     /// @param changedQueues gets each queue in which an owned claim may have ended, or become first
@@ -111,14 +113,14 @@ final class NodeLockSession {
 
     void advance() {
         expire(); // first: a late renewal must not revive what has expired
-        endInClosedCluster();
+        endExclusiveClaims();
         renew();
         sweep();
         removals.values().removeIf(RetriedProposal::advance);
         boolean hasSession = validity.holds(context);
         checkChangedQueues();
         for (RegistryClaim claim : List.copyOf(creating)) {
-            if (!claim.create(hasSession)) {
+            if (!claim.create(hasSession) || isOutdated(claim)) {
                 end(claim);
             } else if (claim.state == RegistryClaim.State.OWNED) {
                 creating.remove(claim);
@@ -149,15 +151,28 @@ final class NodeLockSession {
         }
     }
 
-    /// Rule S12. Group 0 refuses the claims that are still being created.
-    private void endInClosedCluster() {
-        if (!owned.isEmpty() && ClosedState.endingClaims(context.view) != null) {
+    /// Rules S12 and C16. A closed cluster refuses the claims that are still being created.
+    private void endExclusiveClaims() {
+        if (claims.isEmpty()) {
+            return;
+        }
+        long before = outdatedToken;
+        outdatedToken = IssuedNumbers.lastOutdatedToken(context.view);
+        boolean isClosed = ClosedState.endingClaims(context.view) != null;
+        if (isClosed || outdatedToken != before) {
             owned.entrySet().stream()
                     .filter(queue -> QueuedClaim.isExclusive(queue.getKey().kind()))
                     .flatMap(queue -> queue.getValue().stream())
+                    .filter(claim -> isClosed || isOutdated(claim))
                     .toList()
                     .forEach(this::end);
         }
+    }
+
+    private boolean isOutdated(RegistryClaim claim) {
+        return claim.state == RegistryClaim.State.OWNED
+                && claim.token <= outdatedToken
+                && QueuedClaim.isExclusive(claim.key.kind());
     }
 
     private void renew() {

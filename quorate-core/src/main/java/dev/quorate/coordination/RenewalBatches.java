@@ -42,7 +42,9 @@ final class RenewalBatches {
         return call.refuseSession(context.view, session, confirmation.covers(call))
                 || call.refuseClosed(context.view)
                 || context.view.registry().clients().claimsOf(session).stream()
-                        .anyMatch(call::refuseRevoked);
+                        .anyMatch(claim ->
+                                call.refuseRevoked(claim)
+                                        || call.refuseOutdated(context.view, claim));
     }
 
     void advance() {

@@ -5,8 +5,10 @@ import dev.quorate.metadata.ClaimSession;
 import dev.quorate.metadata.ClientClaim;
 import dev.quorate.metadata.ClientTable;
 import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataOutcome;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.rules.ClientRules;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -122,6 +124,17 @@ public final class ServedCall {
         ClosedState closed = ClosedState.endingClaims(view);
         if (closed != null) {
             refuse(ClaimRefusal.ENDED.because("the session has ended: " + closed.refusal()));
+        }
+        return isFinished;
+    }
+
+    /// Like [#refuseClosed] for a session with a claim whose token is too low (rule C16).
+    boolean refuseOutdated(MetadataView view, ClientClaim claim) {
+        if (QueuedClaim.isExclusive(claim.kind())
+                && claim.token() <= IssuedNumbers.lastOutdatedToken(view)) {
+            refuse(
+                    ClaimRefusal.ENDED.because(
+                            "the session has ended: a restore has outdated its fencing tokens"));
         }
         return isFinished;
     }

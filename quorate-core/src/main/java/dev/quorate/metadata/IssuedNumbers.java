@@ -53,6 +53,12 @@ public final class IssuedNumbers {
                 + (!ClusterFeature.APPLICATION_BACKUPS.isIn(version) ? 0 : tokenFloor(settings));
     }
 
+    /// The tokens up to this one were granted before numbers were last skipped. Their holders must
+    /// give up, because a resource may have seen higher ones (rule C16).
+    public static long lastOutdatedToken(MetadataView view) {
+        return token(0, view.version(), view.settings());
+    }
+
     private static long tokenFloor(Map<String, String> settings) {
         return Math.min(floor(settings), FLOOR_MAX)
                 + Math.min(number(settings.getOrDefault(TOKEN_FLOOR, "0")), Long.MAX_VALUE / 4);

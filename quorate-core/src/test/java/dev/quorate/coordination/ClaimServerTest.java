@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.Outcome;
 import dev.quorate.metadata.ClaimRefusal;
 import dev.quorate.metadata.ClientTable;
+import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.QueuedClaim;
@@ -250,6 +251,21 @@ class ClaimServerTest {
                 .isInstanceOf(ClaimReply.Unavailable.class);
         assertThat(one.call(new ClaimRequest.Renew(session, false)))
                 .isInstanceOf(ClaimReply.Unavailable.class);
+    }
+
+    @Test
+    void aSessionWithALockFromBeforeARestoreIsNotRenewed() {
+        long holder = one.open();
+        long other = one.open();
+        one.done(claim(holder, 1, MINUTE));
+        IssuedNumbers.raising(nodes.view(), 0, 4_000).forEach(nodes::apply);
+        var waiting = one.start(claim(other, 1, MINUTE));
+        run(10);
+
+        assertThat(cause(one.call(new ClaimRequest.Renew(holder, true))))
+                .isEqualTo(ClaimRefusal.ENDED);
+        one.done(new ClaimRequest.Renew(other, true));
+        assertThat(waiting).isNotDone();
     }
 
     @Test

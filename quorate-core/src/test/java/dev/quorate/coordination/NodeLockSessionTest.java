@@ -13,6 +13,7 @@ import dev.quorate.coordination.CoordinationCall.Lock;
 import dev.quorate.coordination.CoordinationCall.Scope;
 import dev.quorate.metadata.ClaimSession;
 import dev.quorate.metadata.ClientTable;
+import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.QueuedClaim;
@@ -49,6 +50,19 @@ class NodeLockSessionTest {
         lock.release();
         nodes.run(1);
         assertThat(next.result).isInstanceOf(Done.class);
+    }
+
+    @Test
+    void aHolderFromBeforeARestoreGivesWayToAHigherToken() {
+        Started lock = nodes.one.done(LOCK);
+        Started next = nodes.two.start(LOCK, 60);
+        nodes.run(1);
+        IssuedNumbers.raising(nodes.view(), 0, 4_000).forEach(nodes::apply);
+        nodes.run(1);
+        assertThat(lock.isLost).isTrue();
+        assertThat(next.value()).isGreaterThan(4_000);
+        nodes.run(30);
+        assertThat(next.isHeld()).isTrue();
     }
 
     @Test

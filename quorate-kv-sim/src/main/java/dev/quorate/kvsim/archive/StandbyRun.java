@@ -307,10 +307,15 @@ public final class StandbyRun {
     }
 
     private void followAgain(SimSite site) {
+        long hadMicros =
+                site.state() instanceof StandbyState state ? state.progress().targetMicros() : 0;
         site.command(
                 "follow again",
                 host -> {
-                    var _ = new StandbyCommands(host).followAgain(ArchiveRun.TARGET);
+                    StandbyState next = new StandbyCommands(host).followAgain(ArchiveRun.TARGET);
+                    if (next.progress().targetMicros() < hadMicros) { // S10
+                        throw cluster.unsafe("a standby begins again with older data and users");
+                    }
                     bank.count("standbys that begin again while closed");
                 });
     }

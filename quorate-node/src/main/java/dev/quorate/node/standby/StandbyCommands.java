@@ -79,12 +79,24 @@ public record StandbyCommands(StandbyHost host) {
                                 "this standby is being promoted, and may have sealed its archive:"
                                         + " let a new cluster follow instead");
                     }
+                    requireNewer(base, present);
                     StandbyState next =
                             beginning(
                                     present.number(), target, base, present.loader().attempt() + 1);
                     states.replace(present, next, base.metadata().entries(states.confirmedView()));
                     return next;
                 });
+    }
+
+    /// An older backup would bring back revoked users, and the archive may never lead past it.
+    private static void requireNewer(BaseCopy.Chosen base, StandbyState present) {
+        if (base.description().cluster().equals(present.source().cluster())
+                && base.progress().targetMicros() < present.progress().targetMicros()) {
+            throw new BackupFailed(
+                    "this standby has later writes than the latest backup: run `quorate backup` on"
+                            + " the source, after cancelling a hand-over. If the source is lost,"
+                            + " promote this standby");
+        }
     }
 
     private BaseCopy.Chosen chooseBase(TargetAddress target, MetadataView view) throws IOException {

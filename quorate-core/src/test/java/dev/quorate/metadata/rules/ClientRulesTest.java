@@ -379,4 +379,15 @@ class ClientRulesTest {
         assertThat(apply(ClientChange.RequireFree.before(claim(session, 2), "report", session, 2)))
                 .isEqualTo(refusal);
     }
+
+    @Test
+    void theEndOfATimedLockNeedsAnEntryOnlyIfAClaimWaitsForIt() {
+        raiseTo(ClusterVersion.V8);
+        apply(new Hold("shop", "report", "a", 0, SECOND, nowMicros));
+        assertThat(ClientRules.expired(state.view(), nowMicros + 2 * SECOND)).isEmpty();
+
+        apply(claim(open("shop"), 1));
+        assertThat(ClientRules.expired(state.view(), nowMicros)).isEmpty();
+        assertThat(ClientRules.expired(state.view(), nowMicros + 2 * SECOND)).hasSize(1);
+    }
 }

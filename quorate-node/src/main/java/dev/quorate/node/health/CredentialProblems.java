@@ -12,7 +12,8 @@ final class CredentialProblems {
 
     private static final String RESET =
             "Run `quorate user reset-default --keep-rights`, which makes the file's password the"
-                    + " only one. Or remove that setting from all nodes, and restart them.";
+                + " only one. If that password was revoked, put a new one into the file first, and"
+                + " restart the nodes. Or remove that setting from all nodes, and restart them.";
 
     private CredentialProblems() {}
 

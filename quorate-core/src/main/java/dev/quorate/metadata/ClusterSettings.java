@@ -58,6 +58,11 @@ public final class ClusterSettings {
     /// Who has `redis.password-file`, and after a space the hash of that password.
     public static final String REDIS_PASSWORD = "cluster.redis-password";
 
+    /// The hashes of the earlier passwords of that file, separated by spaces.
+    ///
+    /// @hidden
+    public static final String REDIS_PASSWORDS_REPLACED = "cluster.redis-password.replaced";
+
     /// Prefix of the settings that hold the users of the store. Free text.
     public static final String REDIS_USER = "redis.user.";
 
@@ -86,7 +91,8 @@ public final class ClusterSettings {
     public static boolean isCredential(String key) {
         return key.startsWith(ADMIN_USER)
                 || key.startsWith(REDIS_USER)
-                || key.equals(REDIS_PASSWORD);
+                || key.equals(REDIS_PASSWORD)
+                || key.equals(REDIS_PASSWORDS_REPLACED);
     }
 
     /// The reason why the setting cannot be written; null if it can.

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// - **U2** The file's password in these rules follows the file. Other passwords stay.
 /// - **U3** The published password remains until the last node with a file starts without one.
 /// - **U4** A restore never replaces or removes a credential of the cluster, except a password file
-///   that the backup has too, and has revoked.
+///   that the backup has revoked or replaced.
 /// - **U5** While the file's password is not in force, [#standing] reports it.
 ///
 /// @param settings of the cluster
@@ -39,6 +39,8 @@ public record Credentials(Map<String, String> settings) {
     static final String ENABLED = "on";
 
     private static final String PUBLISHED = ClusterSettings.REDIS_PASSWORD;
+    private static final String REPLACED = ClusterSettings.REDIS_PASSWORDS_REPLACED;
+    private static final int REPLACED_MAX = 48;
     private static final String NO_PASSWORD = "nopass";
     private static final String HASH_PREFIX = "#";
 
@@ -151,10 +153,7 @@ public record Credentials(Map<String, String> settings) {
     public static MetadataEntry reset(MetadataView view, String otherHash, boolean keepsRights) {
         Credentials before = new Credentials(view.settings());
         boolean hasFile = before.standing(view.topology().nodes()) != Standing.NOT_CONFIGURED;
-        String rules =
-                keepsRights && !before.get(DEFAULT_USER).isEmpty()
-                        ? before.get(DEFAULT_USER)
-                        : initialRules(before.get(ClusterSettings.FIRST_VERSION).isEmpty());
+        String rules = before.orInitial(keepsRights ? before.get(DEFAULT_USER) : "");
         String next = withOnly(rules, hasFile ? before.publishedHash() : otherHash);
         // closes the connections that earlier passwords have opened
         MetadataEntry logout =
@@ -180,10 +179,16 @@ public record Credentials(Map<String, String> settings) {
                 name.startsWith(ClusterSettings.REDIS_USER)
                         && words(present).containsAll(List.of(ENABLED, NO_PASSWORD));
         String chosen = (present.isEmpty() || isOpen) && !wanted.isEmpty() ? wanted : present;
-        if (!name.equals(DEFAULT_USER) || chosen.isEmpty()) {
+        if (!name.equals(DEFAULT_USER)) {
             return chosen;
         }
         String savedHash = new Credentials(saved).publishedHash();
+        if (isFileReplacedIn(new Credentials(saved))) {
+            return rotated(closed(orInitial(chosen), savedHash), publishedHash(), savedHash);
+        }
+        if (chosen.isEmpty()) {
+            return chosen;
+        }
         // with the same file, the backup's rules are newer: they may have revoked its password
         if (publishedHash().isEmpty() || publishedHash().equals(savedHash)) {
             return closed(chosen, savedHash);
@@ -193,7 +198,8 @@ public record Credentials(Map<String, String> settings) {
     }
 
     /// The settings that must change so that a standby has exactly its source's users (rule S13).
-    /// Only a password from the standby's own file stays, in place of the source's file.
+    /// Only a password from the standby's own file stays, in place of the source's file, unless the
+    /// source has replaced that password.
     ///
     /// @param source the users of the source
     /// @return the new value of each; empty to remove it
@@ -202,8 +208,15 @@ public record Credentials(Map<String, String> settings) {
         List<String> holders = holdersIn(get(PUBLISHED));
         if (!holders.isEmpty() && !holders.equals(List.of(COPIED))) {
             Credentials theirs = new Credentials(source);
-            String rules = closed(theirs.get(DEFAULT_USER), publishedHash());
-            next.put(DEFAULT_USER, rotated(rules, theirs.publishedHash(), publishedHash()));
+            String rules = theirs.get(DEFAULT_USER);
+            next.put(
+                    DEFAULT_USER,
+                    isFileReplacedIn(theirs)
+                            ? closed(orInitial(rules), theirs.publishedHash())
+                            : rotated(
+                                    closed(rules, publishedHash()),
+                                    theirs.publishedHash(),
+                                    publishedHash()));
             next.put(PUBLISHED, get(PUBLISHED));
         }
         settings.keySet().stream()
@@ -211,6 +224,27 @@ public record Credentials(Map<String, String> settings) {
                 .forEach(name -> next.putIfAbsent(name, ""));
         next.entrySet().removeIf(one -> one.getValue().equals(get(one.getKey())));
         return next;
+    }
+
+    /// Whether another cluster had this one's file, and has a newer one.
+    private boolean isFileReplacedIn(Credentials other) {
+        return !other.publishedHash().isEmpty()
+                && words(other.get(REPLACED)).contains(publishedHash())
+                && !words(get(REPLACED)).contains(other.publishedHash());
+    }
+
+    /// The latest replaced hashes, once another one is published.
+    String replacedAfter(String hash) {
+        List<String> all =
+                Stream.concat(words(get(REPLACED)).stream(), Stream.of(publishedHash()))
+                        .filter(one -> !one.isEmpty() && !one.equals(hash))
+                        .distinct()
+                        .toList();
+        return String.join(" ", all.subList(Math.max(0, all.size() - REPLACED_MAX), all.size()));
+    }
+
+    private String orInitial(String rules) {
+        return rules.isEmpty() ? initialRules(get(ClusterSettings.FIRST_VERSION).isEmpty()) : rules;
     }
 
     /// The published value after a node's start, as in `n1,n3 HASH` (rule U3). Only a node with a
@@ -232,6 +266,11 @@ public record Credentials(Map<String, String> settings) {
         List<MetadataEntry> changes = new ArrayList<>();
         if (!published.equals(get(PUBLISHED))) {
             changes.add(new MetadataEntry.SetClusterSetting(PUBLISHED, published));
+        }
+        if (!publishedHash().isEmpty() && !publishedHash().equals(hashIn(published))) {
+            changes.add(
+                    new MetadataEntry.SetClusterSetting(
+                            REPLACED, replacedAfter(hashIn(published))));
         }
         if (!rules.equals(get(DEFAULT_USER))
                 && rules.length() <= ClusterSettings.VALUE_LENGTH_MAX) {

@@ -123,4 +123,31 @@ class CredentialsTest {
         assertThat(new Credentials(Map.of(file, "n1 fresh")).restored(user, saved))
                 .isEqualTo("on #fresh +get");
     }
+
+    /// Rules U4 and S13.
+    @Test
+    void aFileThatTheOtherClusterHasReplacedAdmitsNobody() {
+        String user = Credentials.DEFAULT_USER;
+        String file = ClusterSettings.REDIS_PASSWORD;
+        String replaced = ClusterSettings.REDIS_PASSWORDS_REPLACED;
+        Credentials stale = new Credentials(Map.of(file, "n1 leaked"));
+        Map<String, String> source =
+                Map.of(file, "backup new", replaced, stale.replacedAfter("new"));
+
+        assertThat(stale.mirroring(source)).containsEntry(user, "on #new ~* &* +@all");
+        assertThat(stale.restored(user, source)).isEqualTo("on #new ~* &* +@all");
+        assertThat(
+                        new Credentials(Map.of(file, "n1 leaked", user, "on #leaked +get"))
+                                .restored(user, source))
+                .isEqualTo("on #new +get");
+
+        Credentials changedBack =
+                new Credentials(
+                        Map.of(
+                                file,
+                                "n1 leaked",
+                                replaced,
+                                new Credentials(source).replacedAfter("leaked")));
+        assertThat(changedBack.restored(user, source)).isEmpty();
+    }
 }

@@ -344,78 +344,7 @@ public final class Quorate implements Cluster, AutoCloseable {
 
     @Override
     public Cluster completingOn(Executor executor) {
-        Shards others = shardsCompletingOn(executor);
-        return new Cluster() {
-            @Override
-            public ClusterView view() {
-                return Quorate.this.view();
-            }
-
-            @Override
-            public Map<NodeId, String> addresses(String purpose) {
-                return Quorate.this.addresses(purpose);
-            }
-
-            @Override
-            public int version() {
-                return Quorate.this.version();
-            }
-
-            @Override
-            public @Nullable String growthRefusal(VShardId vshard) {
-                return Quorate.this.growthRefusal(vshard);
-            }
-
-            @Override
-            public String whyClientsLeave() {
-                return health.whyClientsLeave();
-            }
-
-            @Override
-            public long clusterMicros() {
-                return Quorate.this.clusterMicros();
-            }
-
-            @Override
-            public @Nullable ClosedState closed() {
-                return Quorate.this.closed();
-            }
-
-            @Override
-            public String source() {
-                return Quorate.this.source();
-            }
-
-            @Override
-            public boolean isNew() {
-                return Quorate.this.isNew();
-            }
-
-            @Override
-            public Shards shards() {
-                return others;
-            }
-
-            @Override
-            public Queries queries() {
-                return queries;
-            }
-
-            @Override
-            public ReplicatedGroup group(GroupId group) {
-                return Quorate.this.group(group);
-            }
-
-            @Override
-            public RemoteParts remoteParts() {
-                return remote;
-            }
-
-            @Override
-            public Cluster completingOn(Executor another) {
-                return Quorate.this.completingOn(another);
-            }
-        };
+        return new ClusterOnExecutor(this, shardsCompletingOn(executor));
     }
 
     /// Queries over many vShards, with the default options.

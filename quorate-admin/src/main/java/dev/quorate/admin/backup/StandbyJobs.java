@@ -95,7 +95,7 @@ public final class StandbyJobs implements AutoCloseable {
 
     private SortedSet<String> users() {
         MetadataView view = host.state().closedStates().confirmedView();
-        return new TreeSet<>(SavedUsers.of(view.settings()).settings().keySet());
+        return new TreeSet<>(SavedUsers.of(view.settings()).names());
     }
 
     /// Says what a promotion would lose, and begins it.

@@ -87,6 +87,30 @@ public final class CredentialRun {
             simulation.run(Duration.ofSeconds(3));
         }
         check(last);
+        if (cluster.hasEdition(4)) {
+            restoreNewerFile(last);
+        }
+        store.stop();
+    }
+
+    /// Rule U4 for the backup of a cluster that had this one's file, and has replaced it.
+    private void restoreNewerFile(String last) {
+        String replaced = ClusterSettings.REDIS_PASSWORDS_REPLACED;
+        TreeMap<String, String> saved =
+                new TreeMap<>(
+                        Map.of(
+                                ClusterSettings.REDIS_PASSWORD,
+                                "backup " + Credentials.hashOf(Bytes.utf8("newer")),
+                                replaced,
+                                Credentials.hashOf(Bytes.utf8(last))));
+        if (!store.process(keeper).node.metadata().settings().containsKey(replaced)) {
+            throw cluster.unsafe("the cluster has forgotten its earlier files");
+        }
+        operate(node -> node.restore(saved));
+        cluster.simulation().run(Duration.ofSeconds(3));
+        if (nodes.values().stream().anyMatch(node -> node.accepts(last))) {
+            throw cluster.unsafe("a restore has left a replaced password in force");
+        }
     }
 
     private Consumer<CredentialNode> nextOperation() {
@@ -186,6 +210,5 @@ public final class CredentialRun {
                     }
                     store.count(isInForce ? "files in force" : "files reported");
                 });
-        store.stop();
     }
 }

@@ -39,10 +39,7 @@ public record SavedUsers(SortedMap<String, String> settings) {
     public static SavedUsers of(Map<String, String> all) {
         SortedMap<String, String> users = new TreeMap<>();
         all.forEach((name, value) -> {
-            boolean isUser =
-                    name.startsWith(ClusterSettings.REDIS_USER)
-                            || name.startsWith(ClusterSettings.ADMIN_USER);
-            if (isUser && !value.isEmpty()) {
+            if (ClusterSettings.isCredential(name) && !value.isEmpty()) {
                 users.put(name, value);
             }
         });
@@ -64,6 +61,15 @@ public record SavedUsers(SortedMap<String, String> settings) {
             users.put(in.bytes().toUtf8(), in.bytes().toUtf8());
         }
         return of(users);
+    }
+
+    /// The settings that an operator knows as users.
+    public List<String> names() {
+        return settings.keySet().stream().filter(SavedUsers::isUser).toList();
+    }
+
+    private static boolean isUser(String setting) {
+        return !setting.equals(ClusterSettings.REDIS_PASSWORDS_REPLACED);
     }
 
     /// Encodes the users.
@@ -96,14 +102,14 @@ public record SavedUsers(SortedMap<String, String> settings) {
                     present.getOrDefault(name, ""),
                     next,
                     Credentials.publishes(new Credentials(present).publishedHash())));
-            if (settings.containsKey(name) && !next.equals(settings.get(name))) {
+            if (isUser(name) && settings.containsKey(name) && !next.equals(settings.get(name))) {
                 kept.add(name);
             }
         }
         if (!cluster.get(ClusterSettings.USERS_RESTORED).equals(Long.toString(restore))) {
             cluster.set(ClusterSettings.USERS_RESTORED, Long.toString(restore));
         }
-        String restored = " Users restored: %d.".formatted(settings.size() - kept.size());
+        String restored = " Users restored: %d.".formatted(names().size() - kept.size());
         return kept.isEmpty()
                 ? restored
                 : restored + " Kept as this cluster defines them: " + String.join(", ", kept) + ".";

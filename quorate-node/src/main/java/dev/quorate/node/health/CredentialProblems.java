@@ -1,8 +1,10 @@
 package dev.quorate.node.health;
 
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.Credentials;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RevivedUsers;
+import dev.quorate.metadata.StandbyState;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,7 +21,12 @@ final class CredentialProblems {
 
     static List<Problem> of(MetadataView view) {
         List<Problem> all = new ArrayList<>();
-        switch (new Credentials(view.settings()).standing(view.topology().nodes())) {
+        // the nodes of a standby cannot publish their files, and its users are those of its source
+        Credentials.Standing standing =
+                ClosedState.in(view) instanceof StandbyState
+                        ? Credentials.Standing.NOT_CONFIGURED
+                        : new Credentials(view.settings()).standing(view.topology().nodes());
+        switch (standing) {
             case OPEN ->
                     all.add(
                             Problem.Kind.SECURITY_DIFFERS.critical(

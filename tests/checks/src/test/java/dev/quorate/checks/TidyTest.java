@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
@@ -188,12 +187,7 @@ class TidyTest {
     }
 
     private static List<Path> javaFiles() throws IOException {
-        try (Stream<Path> files = Files.walk(ROOT)) {
-            return files.filter(path -> path.toString().endsWith(".java"))
-                    .filter(path -> !ProjectFiles.nameOf(ROOT.relativize(path)).contains("target/"))
-                    .sorted()
-                    .toList();
-        }
+        return ProjectFiles.endingWith(".java");
     }
 
     private static void check(Path file, List<String> lines, List<String> violations) {

@@ -82,11 +82,11 @@ class RemoteCommandsTest {
                         ? "[]"
                         : "[[:0, :16383, 127.0.0.1:" + server.address().getPort() + "]]";
 
+        assertThat(client.call("Q.WRITE stock " + role + " Long 2")).isEqualTo("\"2\"");
         assertThat(client.call("Q.INFO"))
                 .startsWith("[:2, " + node.view().cluster() + ", :")
                 .endsWith(", " + slots + ", ACTIVE, ]");
         assertThat(client.call("Q.INFO BRIEF")).endsWith(", " + slots + ", ACTIVE, ]");
-        assertThat(client.call("Q.WRITE stock " + role + " Long 2")).isEqualTo("\"2\"");
         assertThat(client.call("q.read stock " + role + " Long 0 timeout 9000")).isEqualTo("\"2\"");
     }
 

@@ -88,4 +88,8 @@ module dev.quorate.node {
 
     uses dev.quorate.node.changes.ChangeDecoder;
     uses dev.quorate.node.objects.BucketProvider;
+    uses dev.quorate.node.runtime.StartCheck;
+
+    provides dev.quorate.node.runtime.StartCheck with
+            dev.quorate.node.standby.SealCheck.Starter;
 }

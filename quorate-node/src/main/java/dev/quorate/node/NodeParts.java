@@ -12,8 +12,6 @@ import dev.quorate.lane.MetadataWorker;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
-import dev.quorate.node.archive.ArchiveTiming;
-import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.config.QuorateConfig;
@@ -49,6 +47,7 @@ import dev.quorate.node.runtime.OpenJournal;
 import dev.quorate.node.runtime.PeerOutbox;
 import dev.quorate.node.runtime.Reactor;
 import dev.quorate.node.runtime.RequestGateway;
+import dev.quorate.node.runtime.StartCheck;
 import dev.quorate.node.runtime.TraceLog;
 import dev.quorate.node.runtime.TurnThread;
 import dev.quorate.node.runtime.ViewTracker;
@@ -209,11 +208,22 @@ final class NodeParts {
                 boundary);
     }
 
+    static StartCheck.Node checked(ClusterView view, RequestGateway gateway, MetadataPort zero) {
+        return new StartCheck.Node(
+                view,
+                gateway,
+                zero,
+                new ClosedStates(zero),
+                group -> new ReplicatedGroup(gateway, group));
+    }
+
     /// A node is ready, and takes locks, only after its registration. So that waits for rule S14.
     private void startRegistration(NodeRegistration registration, Begun begun) {
         if (begun.way() == NodeDirectory.Way.RETURNS) {
-            new SealCheck(view.view(), gateway, port, BackupCatalog::at, ArchiveTiming.DEFAULT)
-                    .start(() -> registration.update(port.view()));
+            StartCheck.load()
+                    .start(
+                            checked(view.view(), gateway, port),
+                            () -> registration.update(port.view()));
         }
         registration.start(
                 () -> serviceUpgrade.isAnnounced() && port.whyAwaitingArchive().isEmpty());

@@ -25,6 +25,7 @@ import dev.quorate.types.VShardId;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
@@ -81,11 +82,11 @@ public final class StateRestore {
         }
     }
 
-    /// What this node's program must be able to read of a manifest.
+    /// The entity types that this node's program has retired, and so need not read.
     ///
     /// @hidden
-    public BackupManifest needed(BackupManifest manifest) {
-        return entities == null ? manifest : manifest.withoutEntities(entities.retired());
+    public Set<String> retiredEntities() {
+        return entities == null ? Set.of() : entities.retired();
     }
 
     /// Begins to use the versions of entity types that rows may have, so that no node with an

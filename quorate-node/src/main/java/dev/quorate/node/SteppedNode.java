@@ -7,7 +7,6 @@ import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
-import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
@@ -27,6 +26,7 @@ import dev.quorate.node.runtime.LoadMeter;
 import dev.quorate.node.runtime.MetadataPort;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.node.runtime.RequestQueue;
+import dev.quorate.node.runtime.StartCheck;
 import dev.quorate.node.runtime.ViewTracker;
 import dev.quorate.node.transaction.JobRunner;
 import dev.quorate.types.ClusterId;
@@ -201,9 +201,9 @@ public final class SteppedNode implements Cluster {
         return new StateRestore(gateway, zero, wholeState(), vshards, entities, versions);
     }
 
-    /// Starts the [SealCheck] of a node that has restarted.
-    public void startSealCheck(SealCheck.Archives archives, ArchiveTiming timing) {
-        new SealCheck(view(), gateway, zero, archives, timing).start(() -> {});
+    /// Starts the check of a node that has restarted.
+    public void startCheck(StartCheck check) {
+        check.start(NodeParts.checked(view(), gateway, zero), () -> {});
     }
 
     /// Announces this node's services, once, before [#newTransactionClient].

@@ -21,6 +21,7 @@ import dev.quorate.node.Procedures;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.call.ResultLimits;
+import dev.quorate.node.standby.SealCheck;
 import dev.quorate.node.standby.StandbyDriver;
 import dev.quorate.node.standby.StandbyHost;
 import dev.quorate.raft.Entry;
@@ -108,7 +109,7 @@ final class SimSite {
                     if (cluster.hasEdition(4)) {
                         host.archiveDelay = () -> archiveDelay;
                         process.node.startRemote(Services.of(), Procedures.of(), ResultLimits.NONE);
-                        process.node.startSealCheck(host::open, run.timing);
+                        process.node.startCheck(new SealCheck.Starter(host::open, run.timing));
                     }
                     StandbyDriver driver = new StandbyDriver(host, run.timing);
                     nodes.put(process.id, new Node(host, driver));

@@ -83,6 +83,7 @@ class RemoteCommandsTest {
                         : "[[:0, :16383, 127.0.0.1:" + server.address().getPort() + "]]";
 
         assertThat(client.call("Q.WRITE stock " + role + " Long 2")).isEqualTo("\"2\"");
+        await().until(() -> !node.isNew());
         assertThat(client.call("Q.INFO"))
                 .startsWith("[:2, " + node.view().cluster() + ", :")
                 .endsWith(", " + slots + ", ACTIVE, ]");

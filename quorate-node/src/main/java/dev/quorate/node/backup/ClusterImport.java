@@ -68,7 +68,13 @@ public final class ClusterImport {
         restore.requireReadable(manifest.shapes());
         long number =
                 restore.begin(
-                        name, owners -> check(target, owners, restore.needed(manifest), metadata));
+                        name,
+                        owners ->
+                                check(
+                                        target,
+                                        owners,
+                                        manifest.withoutEntities(restore.retiredEntities()),
+                                        metadata));
         String remarks =
                 " Warning: catalog, settings and sequences are not restored before cluster version"
                         + " 4.";
@@ -103,7 +109,7 @@ public final class ClusterImport {
                         check(
                                 target,
                                 owners,
-                                restore.needed(manifest),
+                                manifest.withoutEntities(restore.retiredEntities()),
                                 new MetadataRestore(manifest.metadata())));
     }
 

@@ -18,8 +18,8 @@ import dev.quorate.types.GroupId;
 import org.jspecify.annotations.Nullable;
 
 /// Refuses a node's requests while a standby may have taken over, and the vShards are still open
-/// (rule S14): from a restart until the [dev.quorate.node.SealCheck] ends, and from a seal until
-/// the vShards are closed. Thread-safe.
+/// (rule S14): from a restart until the [StartCheck] ends, and from a seal until the vShards are
+/// closed. Thread-safe.
 public final class SealGate {
     private static final Outcome.Rejected WAITING =
             new Outcome.Rejected(

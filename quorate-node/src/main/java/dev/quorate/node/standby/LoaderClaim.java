@@ -129,7 +129,7 @@ final class LoaderClaim {
     /// @throws NewerSource if they cannot
     void requireReadable(BackupManifest stored) {
         StateRestore restore = host.restore();
-        BackupManifest manifest = restore.needed(stored);
+        BackupManifest manifest = stored.withoutEntities(restore.retiredEntities());
         MetadataView view = host.state().view();
         List<String> own = BackupManifest.formatsAt(view.version(), host.formats());
         if (manifest.refusal(own, List.of()) != null) {

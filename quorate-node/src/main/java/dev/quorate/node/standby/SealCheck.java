@@ -1,7 +1,10 @@
-package dev.quorate.node;
+package dev.quorate.node.standby;
 
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.HandOverState;
+import dev.quorate.node.ClosedStates;
+import dev.quorate.node.Scheduler;
+import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.ArchivePlan;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.ArchiveTiming;
@@ -10,6 +13,7 @@ import dev.quorate.node.backup.ReplicaQueries;
 import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.node.runtime.MetadataPort;
 import dev.quorate.node.runtime.RequestGateway;
+import dev.quorate.node.runtime.StartCheck;
 import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,8 +30,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// If this node cannot read the archive, a new heartbeat of another node that writes it will do.
 /// Without either, the node serves after a limit: a lost archive must not stop its cluster.
-///
-/// @hidden
 public final class SealCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SealCheck.class);
     private static final Duration CONFIRMATION = Duration.ofSeconds(2);
@@ -39,6 +41,7 @@ public final class SealCheck {
     private final Scheduler scheduler;
     private final RequestGateway gateway;
     private final MetadataPort zero;
+    private final ClosedStates closedStates;
     private final Archives archives;
     private final ArchiveTiming timing;
     private final ReplicaQueries replicas;
@@ -52,27 +55,31 @@ public final class SealCheck {
         BackupCatalog open(TargetAddress target) throws IOException;
     }
 
-    SealCheck(
-            ClusterView node,
-            RequestGateway gateway,
-            MetadataPort zero,
-            Archives archives,
-            ArchiveTiming timing) {
-        cluster = node.cluster().toString();
-        scheduler = gateway.scheduler();
-        this.gateway = gateway;
-        this.zero = zero;
-        this.archives = archives;
-        this.timing = timing;
-        replicas =
-                new ReplicaQueries(
-                        group -> new ReplicatedGroup(gateway, group), scheduler, node.self());
+    /// Starts a check for each node.
+    public record Starter(Archives archives, ArchiveTiming timing) implements StartCheck {
+        /// For real nodes.
+        public Starter() {
+            this(BackupCatalog::at, ArchiveTiming.DEFAULT);
+        }
+
+        @Override
+        public void start(Node node, Runnable passed) {
+            new SealCheck(node, archives, timing).start(passed);
+        }
     }
 
-    /// Shuts the node now, and checks in the background.
-    ///
-    /// @param passed runs when the node may serve, or its cluster is closed
-    void start(Runnable passed) {
+    private SealCheck(StartCheck.Node node, Archives archives, ArchiveTiming timing) {
+        cluster = node.view().cluster().toString();
+        gateway = node.gateway();
+        scheduler = gateway.scheduler();
+        zero = node.zero();
+        closedStates = node.closedStates();
+        this.archives = archives;
+        this.timing = timing;
+        replicas = new ReplicaQueries(node.groups(), scheduler, node.view().self());
+    }
+
+    private void start(Runnable passed) {
         zero.sealGate().beginCheck();
         scheduler.spawn(() -> {
             // first, since a majority may return long after this node
@@ -102,7 +109,7 @@ public final class SealCheck {
             LOG.warn("Cluster is closed at the start: its standby {} has taken over", standby);
             while (isWaiting()) {
                 try {
-                    new ClosedStates(zero).replace(null, HandOverState.fencing(standby));
+                    closedStates.replace(null, HandOverState.fencing(standby));
                 } catch (WholeState.Failed later) {
                     LOG.debug("The seal is not recorded yet: {}", later.getMessage());
                 }

@@ -46,11 +46,14 @@ public final class ClosedStates {
 
     /// Replaces the state, unless another node has changed it. Null stands for a cluster that
     /// serves clients.
-    public void replace(@Nullable ClosedState before, @Nullable ClosedState after) {
-        replace(before, after, List.of());
+    ///
+    /// @param with further entries that take effect together with it
+    public void replace(
+            @Nullable ClosedState before, @Nullable ClosedState after, MetadataEntry... with) {
+        replace(before, after, List.of(with));
     }
 
-    /// Replaces the state, together with further entries.
+    /// The same for a list of entries.
     public void replace(
             @Nullable ClosedState before, @Nullable ClosedState after, List<MetadataEntry> with) {
         RegistryValue stored = confirmedView().registry().value(ClosedState.KEY);

@@ -98,7 +98,14 @@ class StandbyIT {
         Quorate node;
         NodeAdmin admin;
 
+        final boolean foundsStandby;
+
         Site(String name) throws IOException {
+            this(name, /* foundsStandby= */ false);
+        }
+
+        Site(String name, boolean foundsStandby) throws IOException {
+            this.foundsStandby = foundsStandby;
             home = directory.resolve(name);
             start(COUNT);
             sites.add(this);
@@ -112,6 +119,7 @@ class StandbyIT {
             node =
                     Quorate.builder(home)
                             .setting("journal.segment", "8MiB")
+                            .setting("cluster.standby", Boolean.toString(foundsStandby))
                             .machines(program)
                             .start();
             admin =
@@ -228,6 +236,29 @@ class StandbyIT {
                 .containsAnyOf("has sealed", "not cancelled");
         requireClosed(source, ClusterRole.HANDED_OVER);
         assertThat(standby.refusal("backup", archive, "--continuous")).contains("another cluster");
+    }
+
+    /// Rule S15. The source has spread, so the standby must move vShards while it is closed.
+    @Test
+    void aClusterThatIsFoundedAsAStandbyServesOnlyAfterItsPromotion() throws IOException {
+        standby = new Site("founded closed", /* foundsStandby= */ true);
+        requireClosed(standby, ClusterRole.STANDBY);
+        standby.stop();
+        standby.start(COUNT);
+        requireClosed(standby, ClusterRole.STANDBY);
+        assertThat(standby.run("standby", "status")).contains("follows no archive yet");
+        assertThat(standby.refusal("standby", "promote", "--force")).contains("standby follow");
+        source.run("rebalance", "spread");
+        source.run("backup", archive, "--continuous");
+        assertThat(standby.refusal("restore", archive)).contains("standby follow");
+
+        standby.run("standby", "follow", archive);
+        standby.awaitWrites();
+        source.run("standby", "hand-over");
+        standby.run("standby", "promote");
+        standby.stop();
+        standby.start(COUNT);
+        assertThat(standby.add("a", 1)).isEqualTo(2);
     }
 
     /// Rule S12.

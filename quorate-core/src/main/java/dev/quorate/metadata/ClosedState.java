@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// the format.
 ///
 /// @hidden
-public sealed interface ClosedState permits StandbyState, HandOverState {
+public sealed interface ClosedState permits EmptyStandby, StandbyState, HandOverState {
     /// The kind of that value, and of those with a standby's copy of its source's metadata.
     String KIND = "cluster-role";
 
@@ -23,6 +23,13 @@ public sealed interface ClosedState permits StandbyState, HandOverState {
     /// The state of a cluster; null if it serves clients.
     static @Nullable ClosedState in(MetadataView view) {
         return of(view.registry().value(KEY));
+    }
+
+    /// The state of a closed cluster that has or loads data; otherwise null. An [EmptyStandby]
+    /// still moves vShards and changes its users, which it needs before it can follow.
+    static @Nullable ClosedState withData(MetadataView view) {
+        ClosedState closed = in(view);
+        return closed instanceof EmptyStandby ? null : closed;
     }
 
     /// The state of a closed cluster whose claims must end (rule S12); otherwise null.
@@ -55,6 +62,7 @@ public sealed interface ClosedState permits StandbyState, HandOverState {
             return switch (in.u8()) {
                 case StandbyState.TAG -> StandbyState.read(in);
                 case HandOverState.TAG -> HandOverState.read(in, index);
+                case EmptyStandby.TAG -> new EmptyStandby();
                 default -> null;
             };
         } catch (MalformedBytes _) {

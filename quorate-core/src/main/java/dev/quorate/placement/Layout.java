@@ -92,7 +92,7 @@ public final class Layout {
     }
 
     private static String obstacle(MetadataView view) {
-        if (ClosedState.in(view) != null) {
+        if (ClosedState.withData(view) != null) {
             return "A standby or a handed-over cluster moves no vShards: try again when it serves"
                     + " clients.";
         }

@@ -140,7 +140,7 @@ public final class Rebalancer {
                 || view.version() < Decision.VERSION
                 || Placement.isPaused(view)
                 || RestoreState.in(view.settings()) != null
-                || ClosedState.in(view) != null
+                || ClosedState.withData(view) != null
                 || Placement.isUpgrading(view, new NodeInventory(view, SilentNodes.NONE))) {
             return List.of();
         }

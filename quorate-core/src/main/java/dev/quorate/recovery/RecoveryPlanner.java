@@ -1,5 +1,6 @@
 package dev.quorate.recovery;
 
+import dev.quorate.api.ClusterRole;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.StoredReplica;
@@ -16,7 +17,6 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RevivedUsers;
 import dev.quorate.metadata.RoutingChange;
-import dev.quorate.metadata.StandbyState;
 import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.metadata.VShardMoves;
@@ -132,7 +132,7 @@ final class RecoveryPlanner {
         ClosedState closed = ClosedState.in(view);
         if (closed != null) {
             throw new RecoveryRefused(
-                    closed instanceof StandbyState
+                    closed.role() == ClusterRole.STANDBY
                             ? "this cluster is a standby, whose data may be between two states:"
                                     + " found a new one, and run `quorate standby follow` there, or"
                                     + " `quorate restore --at latest` if the source is lost too"

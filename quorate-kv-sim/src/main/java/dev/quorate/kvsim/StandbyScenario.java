@@ -37,9 +37,10 @@ public enum StandbyScenario implements CountingScenario {
     STANDBY_COPY,
 
     /// The standby is promoted by force while its source is idle, or down. That source must close
-    /// before it serves again, but also start without its archive.
+    /// before it serves again, but also start without its archive. A cluster that is founded as a
+    /// standby serves nobody before it follows.
     ///
-    /// Checks rule S14.
+    /// Checks rules S14 and S15.
     STANDBY_SEAL;
 
     @Override
@@ -59,6 +60,9 @@ public enum StandbyScenario implements CountingScenario {
         boolean isSmall = this == STANDBY_COPY || this == STANDBY_SEAL;
         for (int left = !isSmall && bank.random.chance(0.4) ? 2 : 1; left > 0; left--) {
             SimBank standby = new SimBank(cluster.another());
+            if (this == STANDBY_SEAL && cluster.hasEdition(4) && cluster.isOneIn(3)) {
+                standby.cluster.foundStandby();
+            }
             standby.cluster.create(
                     standby,
                     config.resized(

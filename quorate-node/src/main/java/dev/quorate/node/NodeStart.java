@@ -15,7 +15,9 @@ import dev.quorate.lane.ReplicaList;
 import dev.quorate.lane.SnapshotExchange;
 import dev.quorate.lane.StateGuard;
 import dev.quorate.lane.StateStore;
+import dev.quorate.metadata.EmptyStandby;
 import dev.quorate.metadata.MetadataCodec;
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.node.address.Addresses;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.ResultLimits;
@@ -187,6 +189,13 @@ final class NodeStart {
         return Objects.requireNonNull(guard).following(begun.hosted());
     }
 
+    private MetadataEntry foundingEntry(Bytes ticket) {
+        MetadataEntry entry = MetadataCodec.decode(ticket);
+        return config.foundsStandby() && entry instanceof MetadataEntry.Batch batch
+                ? EmptyStandby.founding(batch)
+                : entry;
+    }
+
     NodeCore core(NodeDirectory.Begun begun, StateMachineFactory factory) {
         Bytes founding = begun.catalog().founding();
         NodeConfig nodeConfig =
@@ -195,7 +204,7 @@ final class NodeStart {
                                 config.timing(),
                                 config.raftLimits(),
                                 config.limits(),
-                                founding.isEmpty() ? null : MetadataCodec.decode(founding))
+                                founding.isEmpty() ? null : foundingEntry(founding))
                         .withPlacement(
                                 new PlacementConfig(
                                         config.replaceAfter(), PlacementOptions.DEFAULT));

@@ -165,7 +165,10 @@ public final class StateRestore {
     public long begin(String name, Consumer<List<GroupId>> check) {
         String word = name.replace(' ', '_');
         MetadataView view = state.confirmed();
-        ClosedState closed = ClosedState.in(view);
+        ClosedState closed =
+                name.equals(StandbyState.RESTORE)
+                        ? ClosedState.withData(view)
+                        : ClosedState.in(view);
         if (closed != null) { // S10
             throw new Failed(closed.refusal());
         }

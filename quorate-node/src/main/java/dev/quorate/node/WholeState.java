@@ -145,7 +145,7 @@ public final class WholeState {
     }
 
     private static void requireNoRestore(MetadataView before, MetadataView now) {
-        ClosedState closed = ClosedState.in(now);
+        ClosedState closed = ClosedState.withData(now);
         if (closed != null) {
             throw new Failed(closed.refusal());
         }

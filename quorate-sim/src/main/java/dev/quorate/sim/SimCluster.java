@@ -39,6 +39,7 @@ public final class SimCluster {
     private final Scenario.Draw draw;
     private @Nullable World world;
     private boolean prefersCompact;
+    private boolean foundsStandby;
 
     SimCluster(String label, Scenario.Draw draw) {
         this.label = label;
@@ -64,6 +65,7 @@ public final class SimCluster {
         created.application = application;
         created.firstBuild = build;
         created.prefersCompact = prefersCompact;
+        created.foundsStandby = foundsStandby;
         create(created, Workload::new);
     }
 
@@ -89,6 +91,13 @@ public final class SimCluster {
     /// Lets [#create] found a compact cluster, as far as its nodes allow that.
     public void preferCompact() {
         prefersCompact = true;
+    }
+
+    /// Lets [#create] found a standby.
+    ///
+    /// @hidden
+    public void foundStandby() {
+        foundsStandby = true;
     }
 
     /// Creates the nodes of a world, with clients of the simulator.

@@ -5,6 +5,7 @@ import dev.quorate.admin.http.AdminRequests.RestoreSource;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.api.ClusterRole;
 import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.EmptyStandby;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.StandbyState;
@@ -47,33 +48,16 @@ public final class StandbyService implements HttpService {
             String problem,
             boolean stopped,
             String promotion) {
+        /// The stage of a standby that follows no archive yet.
+        public static final String EMPTY = "empty";
+
         static StandbyDocument of(MetadataView view, long nowMicros) {
             String promotion = view.settings().getOrDefault(StandbyState.PROMOTED, "");
             return switch (ClosedState.in(view)) {
-                case null ->
-                        new StandbyDocument(
-                                label(ClusterRole.ACTIVE),
-                                "",
-                                "",
-                                "",
-                                0,
-                                0,
-                                0,
-                                "",
-                                false,
-                                promotion);
+                case null -> withoutArchive(ClusterRole.ACTIVE, "", promotion);
+                case EmptyStandby empty -> withoutArchive(empty.role(), EMPTY, promotion);
                 case HandOverState source ->
-                        new StandbyDocument(
-                                label(source.role()),
-                                label(source.stage()),
-                                "",
-                                "",
-                                0,
-                                0,
-                                0,
-                                "",
-                                false,
-                                promotion);
+                        withoutArchive(source.role(), label(source.stage()), promotion);
                 case StandbyState standby -> {
                     long micros = standby.progress().checkpointMicros();
                     boolean hasMoment =
@@ -94,6 +78,11 @@ public final class StandbyService implements HttpService {
                             promotion);
                 }
             };
+        }
+
+        private static StandbyDocument withoutArchive(
+                ClusterRole role, String stage, String promotion) {
+            return new StandbyDocument(label(role), stage, "", "", 0, 0, 0, "", false, promotion);
         }
 
         /// The word for a role or a stage.

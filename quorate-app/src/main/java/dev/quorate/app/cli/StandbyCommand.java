@@ -347,6 +347,10 @@ public final class StandbyCommand {
         if (now.role().equals(ACTIVE)) {
             return ("This cluster serves clients. " + now.promotion()).strip();
         }
+        if (now.stage().equals(StandbyDocument.EMPTY)) {
+            return "This cluster is a standby, and follows no archive yet. Run `quorate standby"
+                    + " follow LOCATION`.";
+        }
         if (now.location().isEmpty()) {
             return describeSource(now);
         }

@@ -3,6 +3,7 @@ package dev.quorate.metadata.rules;
 import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.metadata.EmptyStandby;
 import dev.quorate.metadata.GroupMerge;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.IssuedNumbers;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// Rules for a standby, and for a source that hands over to one: what they refuse (rules S1, S10
 /// and S13), and when they may begin and end.
 final class ClosedRules {
+    private static final Rejected NO_STATE =
+            new Rejected(MetadataOutcome.Code.INVALID, "not the state of a closed cluster");
+
     private ClosedRules() {}
 
     /// The refusal of an entry; null if these rules admit it.
@@ -67,10 +71,10 @@ final class ClosedRules {
         return switch (entry) {
             case MetadataEntry.CatalogDdl _,
                     MetadataEntry.CatalogDdlAudited _,
-                    MetadataEntry.SurrogateAlloc _,
-                    VShardMove.Prepare _,
-                    GroupMerge.Begin _ ->
+                    MetadataEntry.SurrogateAlloc _ ->
                     true;
+            case VShardMove.Prepare _, GroupMerge.Begin _ ->
+                    !(stateOf(draft) instanceof EmptyStandby);
             case MetadataEntry.SetClusterSetting setting ->
                     ClusterSettings.isOfApplication(setting.key())
                             || (TaskPause.isOfClass(setting.key())
@@ -83,7 +87,10 @@ final class ClosedRules {
             case ClientChange.Claim claim -> QueuedClaim.isExclusive(claim.kind());
             case ClientChange.Hold hold ->
                     hold.number() == 0 || ClusterFeature.COMPLETE_CLOSING.isIn(draft.version);
-            case RestoreStep step -> step.next().stage() == RestoreState.Stage.CLOSING;
+            case RestoreStep step ->
+                    step.next().stage() == RestoreState.Stage.CLOSING
+                            && !(stateOf(draft) instanceof EmptyStandby
+                                    && step.next().name().equals(StandbyState.RESTORE));
             default -> false;
         };
     }
@@ -92,7 +99,10 @@ final class ClosedRules {
     private static @Nullable Rejected refusalOfUsers(MetadataDraft draft) {
         RegistryValue stored = draft.registry.value(ClosedState.KEY);
         ClosedState closed = ClosedState.of(stored);
-        if (stored == null || closed == null || stored.changedIndex() == draft.index) {
+        if (stored == null
+                || closed == null
+                || closed instanceof EmptyStandby
+                || stored.changedIndex() == draft.index) {
             return null;
         }
         return conflict(
@@ -110,8 +120,11 @@ final class ClosedRules {
         }
         RestoreState restore = RestoreState.in(draft.settings);
         return switch (next) {
-            case null ->
-                    new Rejected(MetadataOutcome.Code.INVALID, "not the state of a closed cluster");
+            case null -> NO_STATE;
+            case EmptyStandby _
+                    when present == null && ClusterFeature.COMPLETE_CLOSING.isIn(draft.version) ->
+                    null;
+            case EmptyStandby _ -> NO_STATE;
             case StandbyState standby ->
                     standby.restore().equals(restore)
                             ? null

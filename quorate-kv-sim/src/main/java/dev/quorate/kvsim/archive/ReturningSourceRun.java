@@ -1,12 +1,20 @@
 package dev.quorate.kvsim.archive;
 
+import dev.quorate.api.Outcome;
+import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kvsim.ArchiveScenario;
+import dev.quorate.kvsim.cluster.StoreProcess;
+import dev.quorate.metadata.EmptyStandby;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.node.standby.HandOver;
 import dev.quorate.node.standby.StandbyCommands;
 import dev.quorate.sim.SimCluster;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +30,7 @@ public final class ReturningSourceRun {
     private final SimCluster cluster;
     private final SimSite source;
     private final SimSite standby;
+    private boolean hasWrittenEarly;
 
     /// @param other the program of the standby
     public ReturningSourceRun(SimBank bank, SimBank other) {
@@ -35,6 +44,9 @@ public final class ReturningSourceRun {
     public void play() {
         standby.cluster.simulation().heal();
         archive.begin();
+        if (standby.state() instanceof EmptyStandby) {
+            useEmptyStandby();
+        }
         command(
                 standby,
                 "a whole standby",
@@ -49,6 +61,37 @@ public final class ReturningSourceRun {
         }
         bank.stop();
         await("all commands to end", BOUND, () -> !standby.hasCommands() && !source.hasCommands());
+    }
+
+    /// Rule S15: clients have its addresses too early.
+    private void useEmptyStandby() {
+        standby.bank.repeat(Duration.ofMillis(50), standby.claims::act);
+        standby.bank.repeat(Duration.ofMillis(50), () -> standby.issue(1));
+        standby.bank.repeat(Duration.ofMillis(50), this::writeToEmptyStandby);
+        cluster.simulation().run(Duration.ofMillis(300));
+        standby.bank.stop();
+        if (hasWrittenEarly || standby.claims.lastToken() > 0) {
+            throw cluster.unsafe("a standby has taken a write or granted a lock before it follows");
+        }
+        bank.count("standbys that are founded closed");
+    }
+
+    private void writeToEmptyStandby() {
+        StoreProcess process = standby.bank.anyProcess();
+        if (process == null) {
+            return;
+        }
+        Bytes key = Bytes.utf8(SimBank.ACCOUNTS.getFirst());
+        var _ =
+                process.node
+                        .shards()
+                        .submit(
+                                KeySlot.vshardOf(key.toByteArray()),
+                                WriteCodec.encode(new KvWrite.Increment(key, 1)),
+                                Duration.ofMillis(200),
+                                Reach.FORWARD)
+                        .thenAccept(
+                                outcome -> hasWrittenEarly |= outcome instanceof Outcome.Applied);
     }
 
     private void await(String what, Duration limit, BooleanSupplier condition) {

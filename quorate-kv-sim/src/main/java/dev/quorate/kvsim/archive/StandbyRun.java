@@ -6,6 +6,7 @@ import dev.quorate.kvsim.StandbyScenario;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.EmptyStandby;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataView;
@@ -154,6 +155,7 @@ public final class StandbyRun {
     private static String stageOf(@Nullable ClosedState state) {
         return switch (state) {
             case null -> "";
+            case EmptyStandby _ -> "EMPTY";
             case HandOverState handOver -> handOver.stage().name();
             case StandbyState standby ->
                     standby.stage()

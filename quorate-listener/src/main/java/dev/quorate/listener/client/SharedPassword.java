@@ -105,7 +105,7 @@ public final class SharedPassword {
         if ((publishedIndex >= 0 || hash.isEmpty()) && entry() == null) {
             return true;
         }
-        if (ClosedState.in(views.get()) != null) {
+        if (ClosedState.withData(views.get()) != null) {
             return false; // the file applies on this node meanwhile
         }
         // a view that is still being replayed would bring old rules back

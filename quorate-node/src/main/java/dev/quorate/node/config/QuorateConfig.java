@@ -467,6 +467,13 @@ public record QuorateConfig(
                 settings.count(SettingKey.LIMITS_REMEMBERED));
     }
 
+    /// Whether a cluster that this node founds is a standby.
+    ///
+    /// @hidden
+    public boolean foundsStandby() {
+        return Boolean.parseBoolean(textOf(SettingKey.CLUSTER_STANDBY));
+    }
+
     /// Interval at which the states of replicas are compared; zero for only on request.
     public Duration checkInterval() {
         return interval(SettingKey.CHECK_INTERVAL);

@@ -36,6 +36,12 @@ public enum SettingKey {
             "16",
             "number of groups with which the first of cluster.founders founds the cluster; if it is"
                     + " not set, a cluster of entities begins with all vShards in one of them"),
+    CLUSTER_STANDBY(
+            "cluster.standby",
+            SettingType.BOOLEAN,
+            "false",
+            "founds the cluster as a standby, which serves no client before its promotion; set it"
+                    + " on all founders. It has no effect after the founding"),
     CLUSTER_REPLACE_AFTER(
             "cluster.replace-after",
             SettingType.DURATION,

@@ -1,6 +1,7 @@
 package dev.quorate.node.health;
 
 import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.EmptyStandby;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.node.health.Problem.Kind;
@@ -18,6 +19,14 @@ final class StandbyProblems {
 
     static List<Problem> of(ClosedState closed, Evidence evidence) {
         return switch (closed) {
+            case EmptyStandby _ ->
+                    List.of(
+                            Kind.STANDBY_LAGS.warning(
+                                    "cluster",
+                                    "The cluster was founded as a standby, and follows no archive"
+                                            + " yet.",
+                                    "Run `quorate standby follow LOCATION`, with the location of"
+                                            + " the source's archive."));
             case StandbyState standby -> ofStandby(standby, evidence);
             case HandOverState source -> List.of(ofSource(source, evidence));
         };

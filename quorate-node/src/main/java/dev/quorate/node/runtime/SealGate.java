@@ -4,11 +4,13 @@ import dev.quorate.api.Outcome;
 import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.EmptyStandby;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataFormatException;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.node.identity.GroupZero;
+import dev.quorate.read.ExportRequest;
 import dev.quorate.read.GroupQuery;
 import dev.quorate.read.RecordedQuery;
 import dev.quorate.session.GroupEntry;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Refuses a node's requests while a standby may have taken over, and the vShards are still open
 /// (rule S14): from a restart until the [StartCheck] ends, and from a seal until the vShards are
-/// closed. Thread-safe.
+/// closed. It also guards the open vShards of an [EmptyStandby] (rule S15). Thread-safe.
 public final class SealGate {
     private static final Outcome.Rejected WAITING =
             new Outcome.Rejected(
@@ -72,8 +74,27 @@ public final class SealGate {
 
     /// The refusal of one request; null if it is admitted.
     Outcome.@Nullable Rejected refusal(NodeInput input, Bytes payload) {
+        if (zero.closed() instanceof EmptyStandby empty) {
+            return isForData(input, payload) ? empty.rejection() : null;
+        }
         Outcome.Rejected refusal = refusal();
         return refusal == null || isOfClosing(input, payload) ? null : refusal;
+    }
+
+    /// Whether a request is an application's, and for a data group.
+    private static boolean isForData(NodeInput input, Bytes payload) {
+        return switch (input) {
+            case NodeInput.Read read when !read.group().equals(GroupId.METADATA) ->
+                    switch (GroupQuery.decode(payload)) {
+                        case GroupQuery.Application(Bytes query) -> !ExportRequest.isOne(query);
+                        case GroupQuery.Slots _ -> true;
+                        default -> false;
+                    };
+            case NodeInput.Write write -> !write.group().equals(GroupId.METADATA);
+            case NodeInput.SessionWrite _ ->
+                    !(GroupEntry.decode(payload) instanceof GroupEntry.Move);
+            default -> false;
+        };
     }
 
     /// Whether the check or the closing needs a request. Group 0 has its own rules once it has the

@@ -4,6 +4,7 @@ import dev.quorate.backup.SavedMetadata;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.HandOverState;
+import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.StandbyState;
@@ -144,9 +145,10 @@ public record HandOver(StandbyHost host, ArchiveTiming timing) {
     }
 
     /// Rule S9: a promoted standby may have issued numbers, if only to a job under `whileLeader`.
+    /// It has skipped by its own clock, which may be ahead, so this cluster skips a further gap.
     private List<MetadataEntry> skipping(MetadataView view) {
         return SavedMetadata.of(view)
-                .skippingNumbers(host.state().nowMicros())
+                .skippingNumbers(host.state().nowMicros() + IssuedNumbers.GAP)
                 .floors()
                 .entries(view);
     }

@@ -4,6 +4,7 @@ import dev.quorate.backup.BackupManifest;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.BackupPlans;
 import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.EmptyStandby;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.node.ClosedStates;
@@ -60,7 +61,10 @@ public record StandbyCommands(StandbyHost host) {
         }
         long number = ClusterImport.beginStandby(host.restore(), host.export(), manifest);
         StandbyState state = beginning(number, target, base, StandbyState.Loader.FIRST_ATTEMPT);
-        states.replace(null, state, base.metadata().entries(states.confirmedView()));
+        states.replace(
+                ClosedState.in(view) instanceof EmptyStandby empty ? empty : null,
+                state,
+                base.metadata().entries(states.confirmedView()));
         return state;
     }
 
@@ -165,9 +169,11 @@ public record StandbyCommands(StandbyHost host) {
             return state;
         }
         throw new BackupFailed(
-                closed == null
-                        ? "this cluster is no standby, and serves clients already"
-                        : "this cluster is the source: run this command on its standby");
+                switch (closed) {
+                    case null -> "this cluster is no standby, and serves clients already";
+                    case EmptyStandby empty -> empty.refusal();
+                    default -> "this cluster is the source: run this command on its standby";
+                });
     }
 
     /// Checks that a promotion can begin.

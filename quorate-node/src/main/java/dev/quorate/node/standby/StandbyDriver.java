@@ -2,6 +2,7 @@ package dev.quorate.node.standby;
 
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.EmptyStandby;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.node.ClosedStates;
@@ -84,6 +85,7 @@ public final class StandbyDriver implements AutoCloseable {
     private boolean isTurn(ClosedState state, long unchangedNanos) {
         long takeoverNanos = timing.takeover().toNanos();
         return switch (state) {
+            case EmptyStandby _ -> false;
             case HandOverState handOver ->
                     HandOver.isDue(handOver)
                             && working.get() == 0
@@ -115,6 +117,7 @@ public final class StandbyDriver implements AutoCloseable {
                 .spawn(() -> {
                     try {
                         switch (state) {
+                            case EmptyStandby _ -> {}
                             case HandOverState handOver -> advance(handOver);
                             case StandbyState standby -> load(standby);
                         }

@@ -1,6 +1,7 @@
 package dev.quorate.sim.cluster;
 
 import dev.quorate.core.ReplicaRecord;
+import dev.quorate.metadata.EmptyStandby;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
@@ -47,7 +48,8 @@ public record SimTicket(
                         .toList();
         MetadataEntry.Batch spread =
                 Founding.batch(cluster, nodes, config.groups(), config.replicas());
-        MetadataEntry batch = world.prefersCompact ? Founding.compact(spread, nodes) : spread;
+        MetadataEntry.Batch open = world.prefersCompact ? Founding.compact(spread, nodes) : spread;
+        MetadataEntry batch = world.foundsStandby ? EmptyStandby.founding(open) : open;
         return new SimTicket(
                 cluster,
                 batch,

@@ -44,6 +44,9 @@ public final class World {
     /// Whether the founders prefer the compact layout.
     public boolean prefersCompact;
 
+    /// Whether the cluster is founded as a standby.
+    public boolean foundsStandby;
+
     /// The application that runs beside each node's core; null for the simulator's own clients.
     public @Nullable SimApplication application;
 

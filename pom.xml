@@ -450,7 +450,6 @@
                 <include>dev/quorate/admin/NodeAdmin.java</include>
                 <include>dev/quorate/admin/NodeMetrics.java</include>
                 <include>dev/quorate/api/*.java</include>
-                <include>dev/quorate/app/AdminInterface.java</include>
                 <include>dev/quorate/changes/*.java</include>
                 <include>dev/quorate/check/CheckRecord.java</include>
                 <include>dev/quorate/check/Mismatch.java</include>

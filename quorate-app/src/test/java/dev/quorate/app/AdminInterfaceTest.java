@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.NodeAdmin;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.admin.http.AdminClient.AdminEndpoint;
@@ -56,7 +57,7 @@ class AdminInterfaceTest {
     private final AdminClient client = new AdminClient();
     private KvStateMachines machines;
     private Quorate node;
-    private AdminInterface admin;
+    private NodeAdmin admin;
     private AdminEndpoint endpoint;
 
     @BeforeEach
@@ -64,7 +65,7 @@ class AdminInterfaceTest {
         machines = KvStateMachines.memory(directory.resolve("data"));
         node = Quorate.startSingle(directory, machines);
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        admin = AdminInterface.start(node, directory, anyPort);
+        admin = NodeAdmin.start(node, directory, anyPort);
         endpoint = new AdminEndpoint(admin.url(), AdminToken.openOrCreate(directory));
         // commands find the port here
         Files.writeString(
@@ -263,7 +264,7 @@ class AdminInterfaceTest {
         return printed.toString();
     }
 
-    private static double metric(AdminInterface admin, String name) throws Exception {
+    private static double metric(NodeAdmin admin, String name) throws Exception {
         return get(admin, "/metrics")
                 .body()
                 .lines()
@@ -273,7 +274,7 @@ class AdminInterfaceTest {
                 .orElseThrow(() -> new AssertionError("no metric " + name));
     }
 
-    private static HttpResponse<String> get(AdminInterface admin, String path)
+    private static HttpResponse<String> get(NodeAdmin admin, String path)
             throws IOException, InterruptedException {
         try (HttpClient client = HttpClient.newHttpClient()) {
             return client.send(

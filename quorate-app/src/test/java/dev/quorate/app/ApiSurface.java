@@ -39,7 +39,6 @@ final class ApiSurface {
             Set.of(
                     "admin.NodeAdmin",
                     "admin.NodeMetrics",
-                    "app.AdminInterface",
                     "kv.KeyWatch",
                     "kv.KvStateMachines",
                     "kvsim.EntitySimulation",

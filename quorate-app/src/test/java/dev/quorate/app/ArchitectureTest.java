@@ -139,7 +139,7 @@ class ArchitectureTest {
                             "app",
                             "cli",
                             "scripts and packages start Main, whose subcommands start the node"
-                                    + " beside the released AdminInterface"));
+                                    + " beside it"));
 
     @Test
     void classesOfAllModulesAreFound() {

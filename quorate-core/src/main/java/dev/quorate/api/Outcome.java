@@ -46,8 +46,6 @@ public sealed interface Outcome {
         BOUNDED,
         /// A read of the state that this replica has applied, however old.
         LOCAL,
-        /// A read of the state at the requested log time.
-        SNAPSHOT,
     }
 
     /// Why a request was refused.

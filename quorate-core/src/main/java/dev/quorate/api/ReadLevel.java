@@ -37,13 +37,4 @@ public sealed interface ReadLevel {
 
     /// The state that the answering replica has applied, which may be arbitrarily old.
     record Local() implements ReadLevel {}
-
-    /// The state at a log time, for state machines that keep versions
-    /// ([StateMachine#keepsVersions()]); others refuse. A repeated read returns the same answer.
-    ///
-    /// @param atMicros log time, in microseconds since the epoch
-    /// @deprecated The store, services and tables keep no versions, and refuse it.
-    ///   `Quorate.snapshot` reads all groups at one moment.
-    @Deprecated
-    record Snapshot(long atMicros) implements ReadLevel {}
 }

@@ -99,8 +99,7 @@ public interface StateMachine extends AutoCloseable {
     /// @param appliedIndex index of the last entry handed to [#apply]
     /// @param appliedMicros log time of that entry
     /// @param nowMicros the answering node's wall clock; for display only
-    /// @param asOfMicros log time of the requested state; [Long#MAX_VALUE] for the newest. Other
-    ///   values are passed only to machines that [#keepsVersions()]
+    /// @param asOfMicros always [Long#MAX_VALUE]: a query reads the newest state
     public record QueryContext(
             long appliedIndex, long appliedMicros, long nowMicros, long asOfMicros) {}
 
@@ -161,14 +160,6 @@ public interface StateMachine extends AutoCloseable {
     /// clean-up. Otherwise, after 1,000 ticks in a row that do not advance [#tickAtMicros], the
     /// node reports the machine and gives it one tick a second.
     default boolean limitsTicks() {
-        return false;
-    }
-
-    /// Whether queries may ask for the state at an earlier log time ([ReadLevel.Snapshot]).
-    ///
-    /// @deprecated Together with that level. Implement [Viewable] for reads of an earlier state.
-    @Deprecated
-    default boolean keepsVersions() {
         return false;
     }
 

@@ -22,8 +22,7 @@ interface Applier {
     /// follows.
     ///
     /// @param request carries the log position of the state that answers it
-    /// @param asOfMicros log time of the requested state; [Long#MAX_VALUE] for the newest
-    void query(GroupReplica group, Request request, long asOfMicros);
+    void query(GroupReplica group, Request request);
 
     /// Takes a snapshot for followers; [NodeInput.SnapshotTaken] or [NodeInput.SnapshotFailed]
     /// follows.
@@ -79,8 +78,7 @@ interface Applier {
         }
 
         @Override
-        @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
-        public void query(GroupReplica group, Request request, long asOfMicros) {
+        public void query(GroupReplica group, Request request) {
             turn.emit(
                     new NodeEffect.Query(
                             request.id(),
@@ -88,7 +86,6 @@ interface Applier {
                             Objects.requireNonNull(request.query()),
                             request.position().index(),
                             request.stampMicros(),
-                            asOfMicros,
                             request.deadlineNanos(),
                             metadata.view().routing(),
                             switch (request.level()) {
@@ -96,11 +93,8 @@ interface Applier {
                                 case ReadLevel.Bounded(long maxMicros) ->
                                         request.served() == Outcome.Served.BOUNDED
                                                 ? Math.max(0, turn.latestMicros() - maxMicros)
-                                                : asOfMicros;
-                                case ReadLevel.Snapshot _,
-                                        ReadLevel.Linearizable _,
-                                        ReadLevel.Lease _ ->
-                                        asOfMicros;
+                                                : Long.MAX_VALUE;
+                                case ReadLevel.Linearizable _, ReadLevel.Lease _ -> Long.MAX_VALUE;
                             },
                             turn.correctedMicros() - turn.now().wallMicros()));
         }

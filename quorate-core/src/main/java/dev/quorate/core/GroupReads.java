@@ -10,9 +10,9 @@ import java.util.List;
 /// The reads of one group on this node: determines which applied state may answer each, and holds a
 /// read back until that state is reached.
 final class GroupReads {
-    /// Answers a read from the applied state of log time `asOfMicros`.
+    /// Answers a read from the applied state.
     interface Queries {
-        void query(Request request, long asOfMicros);
+        void query(Request request);
     }
 
     /// For so long after a read, further ones are expected.
@@ -22,10 +22,6 @@ final class GroupReads {
     private final Raft raft;
     private final Turn turn;
     private final ArrayDeque<Request> confirmed = new ArrayDeque<>();
-    private final ArrayDeque<Request> waitForTime = new ArrayDeque<>();
-
-    /// False only if both queues are empty.
-    private boolean mayHold;
 
     private long usedUntilNanos;
     private long appliedTerm;
@@ -56,39 +52,30 @@ final class GroupReads {
     /// Answers from the state applied here, if the read level allows that.
     ///
     /// @return false if the leader or a quorum must be asked first
-    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     boolean answersAtOnce(Request request) {
         usedUntilNanos = turn.now().nanos() + IN_USE_NANOS;
         return switch (request.level()) {
-            case ReadLevel.Local() -> query(request, Served.LOCAL, Long.MAX_VALUE);
+            case ReadLevel.Local() -> query(request, Served.LOCAL);
             case ReadLevel.Bounded(long maxMicros) ->
                     appliedMicros != 0
                             && turn.latestMicros() - appliedMicros <= maxMicros
-                            && query(request, Served.BOUNDED, Long.MAX_VALUE);
-            case ReadLevel.Snapshot(long atMicros) ->
-                    appliedMicros >= atMicros && query(request, Served.SNAPSHOT, atMicros);
+                            && query(request, Served.BOUNDED);
             case ReadLevel.Linearizable _, ReadLevel.Lease _ -> false;
         };
     }
 
     /// The read may be answered from any state that has applied `index`.
-    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     void ready(Request request, long index, boolean onLease) {
         request.position(new LogPosition(raft.term(), index), 0);
-        mayHold = true;
         request.restsOnLease(onLease ? raft.term() : 0);
-        if (request.level() instanceof ReadLevel.Snapshot) {
-            waitForTime.add(request);
-        } else {
-            confirmed.add(request);
-        }
+        confirmed.add(request);
         release();
     }
 
     /// Passes every read to the state machine whose required state is applied. Called after
     /// anything that may advance that state: applied entries, an installed snapshot, a start.
     void release() {
-        if (!mayHold) {
+        if (confirmed.isEmpty()) {
             return;
         }
         if (!raft.servesReads()) {
@@ -98,15 +85,8 @@ final class GroupReads {
                 && confirmed.getFirst().position().index() <= raft.appliedIndex()) {
             Request request = confirmed.removeFirst();
             boolean lease = request.level() instanceof ReadLevel.Lease;
-            query(request, lease ? Served.LEASE : Served.LINEARIZABLE, Long.MAX_VALUE);
+            query(request, lease ? Served.LEASE : Served.LINEARIZABLE);
         }
-        for (int left = waitForTime.size(); left > 0; left--) {
-            Request request = waitForTime.removeFirst();
-            if (!answersAtOnce(request)) {
-                waitForTime.add(request);
-            }
-        }
-        mayHold = !confirmed.isEmpty() || !waitForTime.isEmpty();
     }
 
     /// Removes and returns the reads that wait for entries to be applied here, and that another
@@ -125,24 +105,18 @@ final class GroupReads {
         return usedUntilNanos - turn.now().nanos() > 0;
     }
 
-    /// Whether a read waits for log time to pass.
-    boolean waitsForTime() {
-        return !waitForTime.isEmpty();
-    }
-
     void forget(Request request) {
         confirmed.remove(request);
-        waitForTime.remove(request);
     }
 
     /// Passes the read to the state machine.
     ///
     /// @return true
-    private boolean query(Request request, Served served, long asOfMicros) {
+    private boolean query(Request request, Served served) {
         request.settled();
         request.served(served);
         request.position(new LogPosition(appliedTerm, raft.appliedIndex()), appliedMicros);
-        queries.query(request, asOfMicros);
+        queries.query(request);
         return true;
     }
 }

@@ -83,7 +83,7 @@ final class GroupReplica {
         this.requests = requests;
         this.host = host;
         this.applier = applier;
-        this.reads = new GroupReads((read, asOf) -> applier.query(this, read, asOf), raft, turn);
+        this.reads = new GroupReads(read -> applier.query(this, read), raft, turn);
     }
 
     int slot() {
@@ -299,11 +299,9 @@ final class GroupReplica {
     }
 
     void wakeup() {
-        if (raft.isLeader()
-                && !tickProposed
-                && (turn.now().wallMicros() >= tickAtMicros || reads.waitsForTime())) {
+        if (raft.isLeader() && !tickProposed && turn.now().wallMicros() >= tickAtMicros) {
             tickProposed = true;
-            if (evaluations == null || reads.waitsForTime() || !evaluations.takesTick()) {
+            if (evaluations == null || !evaluations.takesTick()) {
                 proposeTick();
             }
         }

@@ -193,7 +193,7 @@ final class MetadataGroup implements Applier, MetadataListener {
     /// applied everything that was committed when the read was made. The state itself is in the
     /// view.
     @Override
-    public void query(GroupReplica group, Request request, long asOfMicros) {
+    public void query(GroupReplica group, Request request) {
         group.answered(
                 request,
                 new Outcome.Applied(

@@ -105,8 +105,6 @@ public sealed interface NodeEffect {
     /// Queries the state machine. Completed by [NodeInput.Answered] or [NodeInput.QueryFailed];
     /// after the deadline it needs no completion.
     ///
-    /// @param asOfMicros log time of the requested state, in microseconds; [Long#MAX_VALUE] for the
-    ///   newest state
     /// @param routing the owners of the vShards, as this node knows them
     /// @param closedMicros the query waits for transactions that may have written up to this log
     ///   time; 0 for none
@@ -117,7 +115,6 @@ public sealed interface NodeEffect {
             GroupQuery query,
             long appliedIndex,
             long appliedMicros,
-            long asOfMicros,
             long deadlineNanos,
             RoutingTable routing,
             long closedMicros,
@@ -130,7 +127,6 @@ public sealed interface NodeEffect {
                 GroupQuery query,
                 long appliedIndex,
                 long appliedMicros,
-                long asOfMicros,
                 long deadlineNanos,
                 RoutingTable routing,
                 long closedMicros) {
@@ -140,7 +136,6 @@ public sealed interface NodeEffect {
                     query,
                     appliedIndex,
                     appliedMicros,
-                    asOfMicros,
                     deadlineNanos,
                     routing,
                     closedMicros,

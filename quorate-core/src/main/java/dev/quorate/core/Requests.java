@@ -266,8 +266,6 @@ final class Requests {
     }
 
     /// Whether this follower may answer the read after asking its leader for the read index.
-    /// Snapshot reads go to the leader: only it can advance log time.
-    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     private static boolean mayReadHere(Request request, GroupReplica group) {
         return request.kind() == Kind.READ
                 && (request.reach() == Reach.HERE
@@ -275,7 +273,7 @@ final class Requests {
                                 && group.isCurrent()
                                 && !group.raft().isSlow()))
                 && group.leader() != null
-                && !(request.level() instanceof ReadLevel.Snapshot);
+                ;
     }
 
     private void routeElsewhere(Request request) {

@@ -141,7 +141,6 @@ final class SleepingGroups {
         Moment now = turn.now();
         if (group.id().equals(GroupId.METADATA)
                 || !group.raft().isIdle(now)
-                || group.reads().waitsForTime()
                 || (group.locks() != null && !group.locks().isIdle())) {
             return;
         }

@@ -149,7 +149,6 @@ public record QueryRequest(
         };
     }
 
-    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     private static void writeRead(BytesWriter out, Read read) {
         out.i32(read.groups().size());
         read.groups()
@@ -162,8 +161,6 @@ public record QueryRequest(
             case ReadLevel.Lease() -> out.u8(1);
             case ReadLevel.Bounded(long maxMicros) -> out.u8(2).i64(maxMicros);
             case ReadLevel.Local() -> out.u8(3);
-            case ReadLevel.Snapshot _ ->
-                    throw new IllegalArgumentException("a view has the newest state only");
         }
         Named operation = read.operation();
         out.i64(read.snapshot()).u8(operation == null ? 0 : read.keepsViews() ? 2 : 1);

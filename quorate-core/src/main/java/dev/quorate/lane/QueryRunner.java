@@ -219,12 +219,7 @@ final class QueryRunner {
     }
 
     /// @return false if the machine has no answer yet
-    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     private boolean answer(Query query, OpenMachine open, long wallMicros, boolean isRepeated) {
-        if (query.asOfMicros() != Long.MAX_VALUE && !open.machine().keepsVersions()) {
-            refuse(query, Code.UNSUPPORTED, "its state machine keeps no versions");
-            return true;
-        }
 
         // a query also sees the entries that the lane has applied since the core sent it
         boolean isNewer =
@@ -236,7 +231,7 @@ final class QueryRunner {
                         isNewer ? open.applied().index() : query.appliedIndex(),
                         isNewer ? open.appliedMicros() : query.appliedMicros(),
                         wallMicros,
-                        query.asOfMicros());
+                        Long.MAX_VALUE);
         LaneState state = new LaneState(open, query, context, isNewer ? open.applied() : null);
         try {
             EffectEvaluator evaluator = open.evaluator();

@@ -127,7 +127,6 @@ final class OutcomeCodec {
             case LEASE -> 4;
             case BOUNDED -> 5;
             case LOCAL -> 6;
-            case SNAPSHOT -> 7;
         };
     }
 

@@ -431,18 +431,15 @@ public final class PeerCodec {
                 in.bytes("payload"));
     }
 
-    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     private static void putLevel(ReadLevel level, ByteBuffer target) {
         switch (level) {
             case ReadLevel.Linearizable() -> target.put((byte) 1).putLong(0);
             case ReadLevel.Lease() -> target.put((byte) 2).putLong(0);
             case ReadLevel.Bounded(long maxMicros) -> target.put((byte) 3).putLong(maxMicros);
             case ReadLevel.Local() -> target.put((byte) 4).putLong(0);
-            case ReadLevel.Snapshot(long atMicros) -> target.put((byte) 5).putLong(atMicros);
         }
     }
 
-    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     private static ReadLevel level(FrameReader in) {
         int number = in.u8("read level");
         long micros = in.u63("microseconds");
@@ -451,7 +448,6 @@ public final class PeerCodec {
             case 2 -> ReadLevel.LEASE;
             case 3 -> new ReadLevel.Bounded(micros);
             case 4 -> ReadLevel.LOCAL;
-            case 5 -> new ReadLevel.Snapshot(micros);
             default -> throw new MalformedFrame("unknown read level " + number);
         };
     }

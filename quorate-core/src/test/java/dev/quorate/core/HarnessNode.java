@@ -239,13 +239,6 @@ final class HarnessNode implements LogStore, ReplicaList, MetadataStore {
             return Bytes.utf8(state.toString());
         }
 
-        /// Answers with the newest state whatever log time is requested.
-        @Override
-        @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
-        public boolean keepsVersions() {
-            return true;
-        }
-
         @Override
         public List<Remembered> remembered() {
             return List.of();

@@ -174,26 +174,6 @@ class RequestsTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
-    void aSnapshotReadWaitsForItsLogTime() {
-        // given
-        cluster.runUntilLed();
-        NodeId leader = cluster.nodeWithRole(G1, RoleName.LEADER);
-        cluster.write(leader, G1, "a", Reach.FORWARD);
-        long momentMicros = cluster.wallMicros() + 300_000;
-
-        // when
-        long read = cluster.ask(leader, G1, new ReadLevel.Snapshot(momentMicros));
-        cluster.runMillis(250);
-
-        // then it must wait, because entries with earlier stamps may still follow
-        assertThat(cluster.outcome(read)).isEmpty();
-        cluster.runMillis(500);
-        Outcome.Applied answer = (Outcome.Applied) cluster.outcome(read).orElseThrow();
-        assertThat(answer.stampMicros()).isGreaterThanOrEqualTo(momentMicros);
-    }
-
-    @Test
     void aWriteThatASnapshotMayIncludeIsUnknown() {
         // given a write in the log of a leader whose followers are down
         cluster.runUntilLed();

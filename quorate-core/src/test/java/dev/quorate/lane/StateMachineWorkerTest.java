@@ -293,17 +293,7 @@ class StateMachineWorkerTest {
                                 SECOND)
                         .create(G1);
         queue.add(new Open(G1));
-        queue.add(
-                new Query(
-                        7,
-                        G1,
-                        GroupQuery.decode(Bytes.utf8("0")),
-                        0,
-                        0,
-                        Long.MAX_VALUE,
-                        SECOND,
-                        routing,
-                        5));
+        queue.add(new Query(7, G1, GroupQuery.decode(Bytes.utf8("0")), 0, 0, SECOND, routing, 5));
 
         while (!queue.isEmpty()) {
             sharded.process(new Moment(1, 0), queue);
@@ -322,7 +312,6 @@ class StateMachineWorkerTest {
                 GroupQuery.decode(Bytes.utf8("q")),
                 1,
                 1,
-                Long.MAX_VALUE,
                 deadlineNanos,
                 RoutingTable.EMPTY,
                 Long.MAX_VALUE);

@@ -1,6 +1,5 @@
 package dev.quorate.metadata;
 
-import static dev.quorate.metadata.Samples.applied;
 import static dev.quorate.metadata.Samples.batch;
 import static dev.quorate.metadata.Samples.committed;
 import static dev.quorate.metadata.Samples.ddl;
@@ -11,7 +10,6 @@ import static dev.quorate.metadata.Samples.group;
 import static dev.quorate.metadata.Samples.learner;
 import static dev.quorate.metadata.Samples.m;
 import static dev.quorate.metadata.Samples.n;
-import static dev.quorate.metadata.Samples.v;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -209,26 +207,7 @@ class CacheApplierTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // released leader hints keep working
-    void reassignOffersTheLeaseholderButNeverOverridesANewerTerm() {
-        // given
-        cache.install(founded(3, 2, 3));
-        cache.offerLeader(g(1), n(3), 8);
-
-        // when
-        applier.apply(
-                List.of(
-                        committed(2, new RoutingChange.ReassignVShard(v(5), g(1), n(2), 0)),
-                        committed(3, new RoutingChange.ReassignVShard(v(0), g(2), n(1), 0))));
-
-        // then
-        assertThat(cache.leaderHint(g(1))).isEqualTo(new LeaderHint(n(3), 8));
-        assertThat(cache.leaderHint(g(2))).isEqualTo(new LeaderHint(n(1), 0));
-    }
-
-    @Test
-    @SuppressWarnings("deprecation") // released leader hints keep working
-    void leadershipTransferRecordsTheNewLeader() {
+    void leadershipTransfersAreRecorded() {
         // given
         cache.install(founded(3, 2, 3));
 
@@ -238,44 +217,20 @@ class CacheApplierTest {
                         committed(2, new RoutingChange.LeadershipTransfer(g(1), n(2), 4)),
                         committed(3, new RoutingChange.LeadershipTransfer(g(1), n(3), 3))));
 
-        // then the older term is ignored
-        assertThat(cache.leaderHint(g(1))).isEqualTo(new LeaderHint(n(2), 4));
+        // then
         assertThat(cache.routingHistory()).hasSize(2);
     }
 
     @Test
-    @SuppressWarnings("deprecation") // released leader hints keep working
-    void removeMemberClearsOnlyAMatchingHint() {
+    void removeMemberTakesTheNodeFromItsGroup() {
         // given
         cache.install(founded(3, 2, 3));
-        cache.offerLeader(g(1), n(2), 1);
-        cache.offerLeader(g(2), n(2), 1);
 
         // when
         applier.apply(List.of(committed(2, new RoutingChange.RemoveMember(g(1), n(2), 0))));
 
         // then
         assertThat(group(cache.view(), 1).voters()).noneMatch(m -> m.node().equals(n(2)));
-        assertThat(cache.leaderHint(g(1))).isNull();
-        assertThat(cache.leaderHint(g(2))).isEqualTo(new LeaderHint(n(2), 1));
-    }
-
-    @Test
-    @SuppressWarnings("deprecation") // released leader hints keep working
-    void hintsNameOnlyNodesOfTheGroup() {
-        // given
-        cache.install(applied(founded(3, 1, 3), new TopologyChange.Join(learner(9))));
-
-        // when
-        cache.offerLeader(g(1), n(9), 5);
-        cache.offerLeader(g(77), n(1), 5);
-        cache.offerLeader(g(1), n(2), 1);
-
-        // then
-        assertThat(cache.leaderHint(g(1))).isEqualTo(new LeaderHint(n(2), 1));
-        assertThat(cache.leaderHint(g(77))).isNull();
-        cache.forgetLeader(n(2));
-        assertThat(cache.leaderHint(g(1))).isNull();
     }
 
     @Test

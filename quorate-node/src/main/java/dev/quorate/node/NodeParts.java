@@ -657,7 +657,6 @@ final class NodeParts {
         subsystems.stopAll();
     }
 
-    @SuppressWarnings("deprecation") // deprecated for applications only
     private void updateHealth() {
         loadMeter.report(view.view(), machines, journalForces, mailbox);
         links.journalReached(journal.end());

@@ -365,7 +365,6 @@ final class NodeStart {
 
     /// Opens the enrolment listener and starts the renewal of certificates; null on a node without
     /// links.
-    @SuppressWarnings("deprecation") // deprecated for applications only
     @Nullable ClusterSecurity security(
             ClusterCatalog catalog, PeerBook peers, MetadataPort port, Predicate<NodeId> isHeard) {
         if (identity == null || issuers == null) {
@@ -410,7 +409,6 @@ final class NodeStart {
 
     /// Replaces a certificate that expired while the node was down, if this node can issue
     /// certificates; otherwise other nodes renew it later.
-    @SuppressWarnings("deprecation") // deprecated for applications only
     private void renewIdentity() {
         if (identity == null || issuers == null || identity.now().isValidAt(Instant.now())) {
             return;

@@ -124,12 +124,7 @@ public final class Queries {
     }
 
     /// Another read level than linearizable, for each vShard.
-    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     public Queries level(ReadLevel level) {
-        if (level instanceof ReadLevel.Snapshot) {
-            throw new IllegalArgumentException(
-                    "a view has the newest state only: use at(snapshot)");
-        }
         return with(changed -> changed.level = level);
     }
 

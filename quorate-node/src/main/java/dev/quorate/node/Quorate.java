@@ -489,27 +489,8 @@ public final class Quorate implements Cluster, AutoCloseable {
         return new ReplicaChecks(parts.groupZero(), parts.boot());
     }
 
-    /// The state of all groups together, for backups.
-    ///
-    /// @deprecated These are the internal steps of a backup. Use [#snapshot] for a consistent read,
-    ///   and `quorate backup` for a backup.
-    /// @hidden
-    @Deprecated
-    public WholeState wholeState() {
-        return newWholeState();
-    }
-
     WholeState newWholeState() {
         return new WholeState(gateway, parts.groupZero(), shards);
-    }
-
-    /// Loads a backup of the state into this new cluster.
-    ///
-    /// @deprecated These are the internal steps of a restore. Use `quorate restore`.
-    /// @hidden
-    @Deprecated
-    public StateRestore restore() {
-        return newStateRestore();
     }
 
     StateRestore newStateRestore() {

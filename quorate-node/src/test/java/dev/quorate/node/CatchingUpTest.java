@@ -210,7 +210,6 @@ class CatchingUpTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     void anAnswerSaysWhatItIs() {
         trio.write(1, GROUP, "k=1");
         int leader = trio.leaderOf(GROUP, 1);
@@ -240,19 +239,6 @@ class CatchingUpTest {
         // a bound that nothing here can meet is met by asking the leader
         assertThat(trio.ask(follower, GROUP, "k", new ReadLevel.Bounded(0), Reach.HERE).served())
                 .isIn(Served.LINEARIZABLE, Served.BOUNDED);
-        // and a state of the past is not to be had
-        assertThat(
-                        trio.node(leader)
-                                .group(GROUP)
-                                .ask(
-                                        Bytes.utf8("k"),
-                                        new ReadLevel.Snapshot(1),
-                                        Duration.ofSeconds(5),
-                                        Reach.FORWARD)
-                                .join())
-                .isInstanceOfSatisfying(
-                        Outcome.Rejected.class,
-                        refused -> assertThat(refused.code()).isEqualTo(Outcome.Code.UNSUPPORTED));
     }
 
     @Test

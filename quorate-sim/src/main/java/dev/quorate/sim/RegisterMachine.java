@@ -82,18 +82,12 @@ public final class RegisterMachine implements StoredMachine, ShardedStateMachine
 
     @Override
     public Bytes query(Bytes query, QueryContext context) {
-        return state.answer(query, context.asOfMicros());
+        return state.answer(query);
     }
 
     @Override
     public long tickAtMicros() {
         return state.tickAtMicros();
-    }
-
-    @Override
-    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
-    public boolean keepsVersions() {
-        return true;
     }
 
     @Override

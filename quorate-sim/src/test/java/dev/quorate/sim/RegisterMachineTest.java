@@ -55,20 +55,17 @@ class RegisterMachineTest {
     }
 
     @Test
-    void aListCanBeReadAsOfAnyLogTime() {
+    void aListIsReadInTheOrderOfItsAppends() {
         RegisterMachine machine = new RegisterMachine();
         apply(machine, 1, RegisterState.append(7, 10));
         apply(machine, 2, RegisterState.append(7, 20));
 
-        assertThat(list(machine, 999)).isEmpty();
-        assertThat(list(machine, 1_000)).containsExactly(10);
-        assertThat(list(machine, 1_999)).containsExactly(10);
-        assertThat(list(machine, Long.MAX_VALUE)).containsExactly(10, 20);
+        assertThat(list(machine)).containsExactly(10, 20);
     }
 
-    private static long[] list(RegisterMachine machine, long asOfMicros) {
-        QueryContext then = new QueryContext(2, 2_000, 0, asOfMicros);
-        return RegisterState.numbers(machine.query(RegisterState.wholeList(7), then));
+    private static long[] list(RegisterMachine machine) {
+        QueryContext now = new QueryContext(2, 2_000, 0, Long.MAX_VALUE);
+        return RegisterState.numbers(machine.query(RegisterState.wholeList(7), now));
     }
 
     @Test

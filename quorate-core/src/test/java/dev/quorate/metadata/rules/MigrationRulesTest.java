@@ -15,9 +15,7 @@ import static dev.quorate.metadata.Samples.outcome;
 import static dev.quorate.metadata.Samples.v;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.metadata.CacheApplier;
 import dev.quorate.metadata.Compensation;
-import dev.quorate.metadata.MetadataCache;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataOutcome;
 import dev.quorate.metadata.MetadataOutcome.Applied;
@@ -29,7 +27,6 @@ import dev.quorate.metadata.MigrationChange.Checkpoint;
 import dev.quorate.metadata.MigrationPayload;
 import dev.quorate.metadata.MigrationPhase;
 import dev.quorate.metadata.MigrationStateTable;
-import dev.quorate.metadata.Samples;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.UnknownFields;
 import dev.quorate.metadata.codec.FieldWriter;
@@ -239,22 +236,6 @@ class MigrationRulesTest {
                                 new Compensation.RemoveLearner(g(9), n(3))));
         assertRejected(moving, abort, Code.UNKNOWN_GROUP);
         assertThat(group(moving.apply(50, 1, abort).state().view(), 1).members()).hasSize(3);
-    }
-
-    @Test
-    @SuppressWarnings("deprecation") // released leader hints keep working
-    void theLeaderHintIsRestored() {
-        // given a cache with node 2 as the leader of group 1
-        MetadataCache cache = new MetadataCache();
-        cache.install(at(0));
-        cache.offerLeader(g(1), n(2), 0);
-
-        // when
-        Abort abort = new Abort(ID, "x", List.of(new Compensation.RestoreLeaderHint(g(1), n(3))));
-        new CacheApplier(cache).apply(List.of(Samples.committed(90, abort)));
-
-        // then
-        assertThat(Objects.requireNonNull(cache.leaderHint(g(1))).leader()).isEqualTo(n(3));
     }
 
     @Test

@@ -10,7 +10,6 @@ import dev.quorate.kv.command.KvQuery.HashForm;
 import dev.quorate.kv.command.KvQuery.Length;
 import dev.quorate.kv.command.KvQuery.Range;
 import dev.quorate.kv.command.KvQuery.Size;
-import dev.quorate.kv.transfer.RowQuery;
 import dev.quorate.listener.resp.ReplyLimit;
 import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
@@ -77,25 +76,6 @@ public final class QueryCodec {
     public static Bytes encodeSmall(KvQuery query, ReplyLimit limit) {
         BytesWriter out = new BytesWriter();
         return encode(query, limit.isNone() ? out.u8(SMALL) : out.u8(LIMITED).i32(limit.bytes()));
-    }
-
-    /// Encodes a query that gets [Reply.TooLarge] unless its reply is small.
-    ///
-    /// @deprecated Pass [ReplyLimit#NONE].
-    /// @hidden
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static Bytes encodeSmall(KvQuery query) {
-        return encodeSmall(query, ReplyLimit.NONE);
-    }
-
-    /// Whether a query is from [#encodeSmall].
-    ///
-    /// @deprecated Use [#limitOf].
-    /// @hidden
-    @Deprecated
-    public static boolean isSmall(Bytes encoded) {
-        return !encoded.isEmpty() && (encoded.at(0) == SMALL || encoded.at(0) == LIMITED);
     }
 
     /// The limit of a valid query; null unless it is from [#encodeSmall].
@@ -237,25 +217,5 @@ public final class QueryCodec {
             throw new MalformedBytes("a set of vShards of " + bits.length() + " bytes");
         }
         return new VShardSet(bits);
-    }
-
-    /// A part of the internal format of transactions.
-    ///
-    /// @deprecated Applications have no use for it.
-    /// @hidden
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static BytesWriter beginRows() {
-        return RowQuery.header();
-    }
-
-    /// A part of the internal format of transactions.
-    ///
-    /// @deprecated Applications have no use for it.
-    /// @hidden
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static @Nullable BytesReader rows(Bytes encoded) {
-        return RowQuery.body(encoded);
     }
 }

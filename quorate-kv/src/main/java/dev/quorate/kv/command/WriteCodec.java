@@ -13,7 +13,6 @@ import dev.quorate.kv.command.KvWrite.Persist;
 import dev.quorate.kv.command.KvWrite.SetMany;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
-import dev.quorate.kv.transfer.RowWrites;
 import dev.quorate.listener.resp.ReplyLimit;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
@@ -23,7 +22,6 @@ import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Encoding of writes: a header, an opcode, then the fields in the order of the record. The header
 /// is the byte 1, or the byte 2 and the cluster version whose semantics apply, from 4 on. Steps of
@@ -421,25 +419,5 @@ public final class WriteCodec {
                         + " and opcode "
                         + (encoded.at(opcodeAt(encoded)) & 0xff)
                 : "format " + (encoded.at(0) & 0xff) + " and opcode " + (encoded.at(1) & 0xff);
-    }
-
-    /// A part of the internal format of transactions.
-    ///
-    /// @deprecated Applications have no use for it.
-    /// @hidden
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static BytesWriter beginRows() {
-        return RowWrites.header();
-    }
-
-    /// A part of the internal format of transactions.
-    ///
-    /// @deprecated Applications have no use for it.
-    /// @hidden
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static @Nullable BytesReader rows(Bytes encoded) {
-        return RowWrites.body(encoded);
     }
 }

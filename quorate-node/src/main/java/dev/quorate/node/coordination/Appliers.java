@@ -37,7 +37,6 @@ public final class Appliers {
     private final LongSupplier nanos;
     private final MetadataBacklog backlog = new MetadataBacklog();
     private final Set<Feed> feeds = new LinkedHashSet<>();
-    private final boolean polls;
     private boolean isClosed;
 
     /// The entries that an applier is registered for.
@@ -53,12 +52,6 @@ public final class Appliers {
 
     /// @param nanos the monotonic clock
     public Appliers(GroupZero zero, LongSupplier nanos) {
-        this(zero, nanos, /* polls= */ false);
-    }
-
-    /// @param polls whether [#advance] is never called, so that only the view of `zero` changes
-    Appliers(GroupZero zero, LongSupplier nanos, boolean polls) {
-        this.polls = polls;
         this.zero = zero;
         this.nanos = nanos;
     }
@@ -148,12 +141,12 @@ public final class Appliers {
     }
 
     private synchronized long index() {
-        return polls ? zero.view().index() : backlog.state().index();
+        return backlog.state().index();
     }
 
     private synchronized void awaitBeyond(long seen) throws InterruptedException {
         while (index() <= seen) {
-            wait(polls ? PAUSE.toMillis() : 0);
+            wait();
         }
     }
 

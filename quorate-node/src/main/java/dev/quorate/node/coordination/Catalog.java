@@ -50,14 +50,6 @@ public final class Catalog {
         this.appliers = appliers;
     }
 
-    /// Creates a catalog whose appliers are not part of a node's health.
-    ///
-    /// @deprecated use [dev.quorate.node.Quorate#catalog()]
-    @Deprecated
-    public Catalog(GroupZero zero, NodeBoot self, Observed.Changes changes) {
-        this(zero, self, new Appliers(zero, System::nanoTime, /* polls= */ true));
-    }
-
     /// The same catalog, with another limit than 25 seconds for each call.
     public Catalog within(Duration limit) {
         return new Catalog(metadata.within(limit), appliers);

@@ -88,9 +88,7 @@ public final class ClusterSecurity implements AutoCloseable {
     /// Starts the enrolment listener and the renewal of certificates.
     ///
     /// @throws java.io.UncheckedIOException if the listener's address cannot be bound
-    /// @deprecated Only the node itself calls this.
     /// @hidden
-    @Deprecated
     public static ClusterSecurity start(
             Settings settings,
             LiveIdentity identity,
@@ -118,9 +116,7 @@ public final class ClusterSecurity implements AutoCloseable {
     /// The identity with a new certificate of the same authority, for a node that restarts with an
     /// expired one; null if this node does not have the authority's key.
     ///
-    /// @deprecated Only the node itself calls this.
     /// @hidden
-    @Deprecated
     public static @Nullable NodeIdentity renewedAlone(
             NodeIdentity expired, IssuerStore issuers, Duration validity) {
         return RenewerParts.renewedAlone(expired, issuers, Instant.now(), validity);
@@ -128,9 +124,7 @@ public final class ClusterSecurity implements AutoCloseable {
 
     /// Triggers a check because group 0 or a link has changed. Does not block.
     ///
-    /// @deprecated Only the node itself calls this.
     /// @hidden
-    @Deprecated
     public void nudge() {
         renewer.nudge();
     }
@@ -172,15 +166,6 @@ public final class ClusterSecurity implements AutoCloseable {
                                 identity.now().notBefore(),
                                 identity.now().notAfter(),
                                 renewer.trouble());
-    }
-
-    /// The enrolment listener's address.
-    ///
-    /// @deprecated Use the setting `links.enrol`.
-    /// @hidden
-    @Deprecated
-    public InetSocketAddress doorAddress() {
-        return enrolment.address();
     }
 
     /// The current state of certificates and authorities.

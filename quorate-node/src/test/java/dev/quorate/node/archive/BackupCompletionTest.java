@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.node.Quorate;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.WholeState;
 import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.service.Services;
@@ -91,12 +92,11 @@ class BackupCompletionTest {
         return folder;
     }
 
-    @SuppressWarnings("deprecation") // wholeState is internal
     private static ArchiveHost hostOn(Quorate node, BackupCatalog catalog) {
         InvocationHandler calls =
                 (_, method, _) ->
                         switch (method.getName()) {
-                            case "state" -> node.wholeState();
+                            case "state" -> WholeState.of(node);
                             case "drafts" ->
                                     new ObjectDrafts(
                                             catalog, Scheduler.system(), ArchiveTiming.DEFAULT);

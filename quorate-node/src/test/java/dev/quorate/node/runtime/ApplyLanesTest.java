@@ -80,17 +80,16 @@ class ApplyLanesTest {
         lanes.close();
     }
 
-    private static Query query(long id, Bytes text, long at, long micros, long asOf) {
+    private static Query query(long id, Bytes text, long at, long micros) {
         return new Query(
                 id,
                 G1,
                 GroupQuery.decode(text),
                 at,
                 micros,
-                asOf,
                 Long.MAX_VALUE,
                 RoutingTable.EMPTY,
-                asOf);
+                Long.MAX_VALUE);
     }
 
     @Test
@@ -105,7 +104,7 @@ class ApplyLanesTest {
                                 entry(2, Entry.Kind.COMMAND, "a"),
                                 entry(3, Entry.Kind.TICK, ""),
                                 entry(4, Entry.Kind.COMMAND, "b"))));
-        submit(lanes, query(9, Bytes.EMPTY, 4, 4, Long.MAX_VALUE));
+        submit(lanes, query(9, Bytes.EMPTY, 4, 4));
 
         assertThat(next()).isEqualTo(new Opened(G1, 0));
         assertThat(next())
@@ -190,9 +189,9 @@ class ApplyLanesTest {
         submit(lanes, new Open(G1));
         assertThat(next()).isEqualTo(new Opened(G1, 0));
         try {
-            submit(lanes, query(7, Bytes.utf8("k"), 0, 0, Long.MAX_VALUE));
+            submit(lanes, query(7, Bytes.utf8("k"), 0, 0));
             submit(lanes, new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "k=1"))));
-            submit(lanes, query(8, Bytes.utf8("k"), 1, 1, Long.MAX_VALUE));
+            submit(lanes, query(8, Bytes.utf8("k"), 1, 1));
             for (int i = 2; i <= 1_024; i++) {
                 submit(lanes, new Open(new GroupId(i)));
                 submit(
@@ -284,9 +283,8 @@ class ApplyLanesTest {
                         () -> {});
         submit(lanes, new Open(G1));
         submit(lanes, new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "k=1"))));
-        submit(lanes, query(7, Bytes.utf8("!"), 1, 1, Long.MAX_VALUE));
-        submit(lanes, query(8, Bytes.utf8("k"), 1, 1, 1));
-        submit(lanes, query(9, Bytes.utf8("k"), 1, 1, Long.MAX_VALUE));
+        submit(lanes, query(7, Bytes.utf8("!"), 1, 1));
+        submit(lanes, query(9, Bytes.utf8("k"), 1, 1));
 
         next();
         next();
@@ -298,49 +296,7 @@ class ApplyLanesTest {
                             assertThat(failed.code()).isEqualTo(Outcome.Code.QUERY_FAILED);
                             assertThat(failed.sentence()).contains("as asked");
                         });
-        assertThat(next())
-                .isInstanceOfSatisfying(
-                        QueryFailed.class,
-                        failed -> {
-                            assertThat(failed.requestId()).isEqualTo(8);
-                            assertThat(failed.code()).isEqualTo(Outcome.Code.UNSUPPORTED);
-                        });
         assertThat(next()).isEqualTo(new Answered(9, G1, Bytes.utf8("1")));
-    }
-
-    @Test
-    void aMachineThatKeepsVersionsIsAskedForTheStateAtALogTime() throws Exception {
-        lanes.close();
-        lanes =
-                ApplyLanes.start(
-                        UserCode.UNREPORTED,
-                        group -> new Historian(),
-                        snapshot,
-                        StateStore.NONE,
-                        CheckResources.WITHOUT_FILES,
-                        1,
-                        Duration.ofHours(1),
-                        posted::add,
-                        () -> {});
-        submit(lanes, new Open(G1));
-        submit(lanes, query(7, Bytes.EMPTY, 0, 9, 5));
-
-        assertThat(next()).isInstanceOf(Opened.class);
-        assertThat(next()).isEqualTo(new Answered(7, G1, Bytes.utf8("as of 5")));
-    }
-
-    /// Knows what was at any time.
-    private static final class Historian extends Registers {
-        @Override
-        @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
-        public boolean keepsVersions() {
-            return true;
-        }
-
-        @Override
-        public Bytes query(Bytes query, QueryContext context) {
-            return Bytes.utf8("as of " + context.asOfMicros());
-        }
     }
 
     @Test
@@ -379,7 +335,7 @@ class ApplyLanesTest {
 
         // when the second becomes the first's snapshot
         submit(lanes, new TakeSnapshot(G1));
-        submit(lanes, query(5, Bytes.utf8("n"), 3, 3, Long.MAX_VALUE));
+        submit(lanes, query(5, Bytes.utf8("n"), 3, 3));
         assertThat(next()).isEqualTo(new Answered(5, G1, Bytes.utf8("1")));
         assertThat(snapshot.position).isEqualTo(new LogPosition(1, 3));
         SnapshotMeta meta =
@@ -437,7 +393,7 @@ class ApplyLanesTest {
         // when it is opened, and asked for a snapshot before anything else was applied
         submit(lanes, new Open(G1, new LogPosition(4, 7), 700));
         submit(lanes, new TakeSnapshot(G1));
-        submit(lanes, query(1, Bytes.EMPTY, 7, 7, Long.MAX_VALUE));
+        submit(lanes, query(1, Bytes.EMPTY, 7, 7));
 
         // then
         assertThat(next()).isEqualTo(new Opened(G1, 7));
@@ -465,7 +421,7 @@ class ApplyLanesTest {
         submit(lanes, new Apply(G1, List.of(entry(1, Entry.Kind.COMMAND, "k=1"))));
         submit(lanes, new Drop(G1));
         submit(lanes, new Open(G1));
-        submit(lanes, query(5, Bytes.utf8("k"), 0, 0, Long.MAX_VALUE));
+        submit(lanes, query(5, Bytes.utf8("k"), 0, 0));
 
         next();
         next();
@@ -497,7 +453,7 @@ class ApplyLanesTest {
         // then the node is told, and queries are answered
         assertThat(next()).isEqualTo(new StateRoom(G1, true));
         assertThat(lanes.trouble()).contains("the disk is full");
-        submit(lanes, query(9, Bytes.EMPTY, 0, 0, Long.MAX_VALUE));
+        submit(lanes, query(9, Bytes.EMPTY, 0, 0));
         assertThat(next()).isEqualTo(new Answered(9, G1, Bytes.EMPTY));
 
         // and once there is room, what waited is done
@@ -534,7 +490,7 @@ class ApplyLanesTest {
         submit(lanes, new Apply(G1, List.of(entry(2, Entry.Kind.COMMAND, "back"))));
         // given before anybody heard of that
         submit(lanes, new Apply(G1, List.of(entry(3, Entry.Kind.COMMAND, "c"))));
-        submit(lanes, query(9, Bytes.EMPTY, 1, 1, Long.MAX_VALUE));
+        submit(lanes, query(9, Bytes.EMPTY, 1, 1));
 
         // then the node hears of it, and nothing is answered from what is missing
         assertThat(next()).isEqualTo(new WentBack(G1));

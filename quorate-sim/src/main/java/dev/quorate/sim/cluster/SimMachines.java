@@ -279,12 +279,6 @@ final class SimMachines implements StateMachineFactory {
         }
 
         @Override
-        @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
-        public boolean keepsVersions() {
-            return machine.keepsVersions();
-        }
-
-        @Override
         public List<Remembered> remembered() {
             return machine.remembered();
         }

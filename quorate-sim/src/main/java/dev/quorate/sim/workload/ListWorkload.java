@@ -5,7 +5,6 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.session.SessionKey;
 import dev.quorate.sim.history.ListHistory;
 import dev.quorate.sim.history.ListOperation;
-import dev.quorate.sim.history.SnapshotReadHistory;
 import dev.quorate.sim.workload.Workload.Next;
 import dev.quorate.sim.world.RegisterState;
 import dev.quorate.sim.world.World;
@@ -66,20 +65,13 @@ final class ListWorkload {
         }
 
         @Override
-        @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
         public void answered(NodeId by, Outcome.Applied how) {
             if (level == null) {
                 int length = (int) RegisterState.number(how.result());
                 history(list).add(new ListOperation(value, length, calledNanos, world.nowNanos()));
-                if (how.served() == Outcome.Served.WRITTEN) {
-                    snapshotReads(list).recordAppend(how.stampMicros(), length);
-                }
             } else {
                 long[] values = RegisterState.numbers(how.result());
                 require(list, by, history(list).recordRead(values));
-                if (level instanceof ReadLevel.Snapshot(long atMicros)) {
-                    require(list, by, snapshotReads(list).recordRead(atMicros, values.length));
-                }
                 if (requests.isExact(level)) {
                     history(list)
                             .add(ListOperation.read(values.length, calledNanos, world.nowNanos()));
@@ -118,7 +110,6 @@ final class ListWorkload {
     private final World world;
     private final RequestClient requests;
     private final TreeMap<Long, ListHistory> histories = new TreeMap<>();
-    private final TreeMap<Long, SnapshotReadHistory> snapshotReads = new TreeMap<>();
     private long lastValue;
 
     ListWorkload(World world, RequestClient requests) {
@@ -154,12 +145,6 @@ final class ListWorkload {
                 open.computeIfAbsent(mine.list, _ -> new ArrayList<>()).add(mine.unanswered());
             }
         });
-        snapshotReads.forEach((list, reads) -> {
-            String error = reads.findError();
-            if (error != null) {
-                throw world.unsafe("list " + list + " " + error);
-            }
-        });
         histories.forEach((list, history) -> {
             String error = history.findError(open.getOrDefault(list, List.of()));
             if (error != null) {
@@ -174,10 +159,6 @@ final class ListWorkload {
         if (error != null) {
             throw world.unsafe("list " + list + ", read at " + by + ", " + error);
         }
-    }
-
-    private SnapshotReadHistory snapshotReads(long list) {
-        return snapshotReads.computeIfAbsent(list, _ -> new SnapshotReadHistory());
     }
 
     private ListHistory history(long list) {

@@ -327,7 +327,6 @@ public final class RequestClient implements SimNode.Clients {
     }
 
     /// Checks that the answer keeps the requested guarantees.
-    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
     private void requireServed(NodeId node, Attempt attempt, Outcome.Applied done) {
         ReadLevel level = attempt.request.level();
         boolean fits =
@@ -338,9 +337,6 @@ public final class RequestClient implements SimNode.Clients {
                     case LEASE -> level instanceof ReadLevel.Lease;
                     case BOUNDED -> level instanceof ReadLevel.Bounded;
                     case LOCAL -> level instanceof ReadLevel.Local;
-                    case SNAPSHOT ->
-                            level instanceof ReadLevel.Snapshot(long atMicros)
-                                    && done.stampMicros() >= atMicros;
                 };
         if (!fits || !done.group().equals(attempt.group)) {
             throw world.unsafe(

@@ -8,7 +8,6 @@ import dev.quorate.sim.ClientProfile;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.cluster.ClusterInspector;
 import dev.quorate.sim.cluster.SimNode;
-import dev.quorate.sim.world.SimClock;
 import dev.quorate.sim.world.World;
 import dev.quorate.types.GroupId;
 import java.util.List;
@@ -98,9 +97,7 @@ public final class Workload implements SimWorkload {
         boolean onList = random.chance(profile.lists());
         if (random.chance(profile.reads())) {
             if (onList) {
-                // some reads use an earlier log time; registers do not keep earlier values
-                boolean asOf = random.chance(profile.weak() / 3);
-                lists.read(key, asOf ? moment() : level(), then);
+                lists.read(key, level(), then);
             } else {
                 registers.read(key, level(), then);
             }
@@ -124,13 +121,6 @@ public final class Workload implements SimWorkload {
                     : new ReadLevel.Bounded(random.nextLong(3_000_000L));
         }
         return ReadLevel.LINEARIZABLE;
-    }
-
-    /// A log time within the last three seconds or slightly in the future.
-    @SuppressWarnings("deprecation") // ReadLevel.Snapshot keeps working
-    private ReadLevel moment() {
-        long nowMicros = SimClock.trueMicros(world.nowNanos());
-        return new ReadLevel.Snapshot(nowMicros + random.nextLong(-3_000_000L, 300_000L));
     }
 
     /// The key of a client's next session write, with a random time limit; null for a write without

@@ -204,25 +204,17 @@ public final class RegisterState {
     }
 
     /// Answers a query for a register, or for a whole list.
-    ///
-    /// @param asOfMicros log time of the answer; registers have only their current value
-    public Bytes answer(Bytes query, long asOfMicros) {
+    public Bytes answer(Bytes query) {
         ByteBuffer in = query.asBuffer();
         if (in.remaining() == 9 && in.get() == WHOLE_LIST) {
-            return numbers(listAsOf(in.getLong(), asOfMicros));
+            return numbers(valuesOf(in.getLong()));
         }
-        return query.length() == Long.BYTES && asOfMicros == Long.MAX_VALUE
-                ? number(read(number(query)))
-                : MALFORMED;
+        return query.length() == Long.BYTES ? number(read(number(query))) : MALFORMED;
     }
 
-    private long[] listAsOf(long list, long asOfMicros) {
+    private long[] valuesOf(long list) {
         long[] all = list(list);
-        int end = all.length;
-        while (end > 0 && all[end - 1] > asOfMicros) {
-            end -= 2;
-        }
-        long[] values = new long[end / 2];
+        long[] values = new long[all.length / 2];
         for (int i = 0; i < values.length; i++) {
             values[i] = all[2 * i];
         }

@@ -14,9 +14,7 @@ public interface EntityHandle<S> extends EntityView<S> {
     /// Whether every node has a [version][dev.quorate.service.Since] of this type. Ask before you
     /// store a field of that version: otherwise the write waits until the rollout has ended. The
     /// first question after the rollout activates the version, which takes a moment and is final.
-    default boolean isActive(int version) {
-        return version <= 1;
-    }
+    boolean isActive(int version);
 
     /// Replaces the value.
     ///
@@ -51,9 +49,7 @@ public interface EntityHandle<S> extends EntityView<S> {
     /// reaches [Entity#onRefused].
     ///
     /// @param type the name of the target's type
-    default void send(String type, String key, Write<?> message) {
-        throw new UnsupportedOperationException("this handle has no outbox");
-    }
+    void send(String type, String key, Write<?> message);
 
     /// Like [#send(String, String, Write)], with the target's type.
     default void send(Entity<?> type, String key, Write<?> message) {
@@ -65,9 +61,7 @@ public interface EntityHandle<S> extends EntityView<S> {
     ///
     /// @return an id for [#cancel]
     /// @throws IllegalArgumentException if the time is more than 100 years ahead
-    default String send(String type, String key, Write<?> message, Instant time) {
-        throw new UnsupportedOperationException("this handle has no outbox");
-    }
+    String send(String type, String key, Write<?> message, Instant time);
 
     /// Like [#send(String, String, Write, Instant)], with the target's type.
     default String send(Entity<?> type, String key, Write<?> message, Instant time) {
@@ -91,17 +85,13 @@ public interface EntityHandle<S> extends EntityView<S> {
     ///
     /// @param task stored like a message
     /// @return its [id][Task#id]
-    default String start(Object task) {
-        throw new UnsupportedOperationException("this handle has no outbox");
-    }
+    String start(Object task);
 
     /// Starts a task at a time, or as soon as possible if it has passed.
     ///
     /// @return its [id][Task#id], also for [#cancel]
     /// @throws IllegalArgumentException if the time is more than 100 years ahead
-    default String start(Object task, Instant time) {
-        throw new UnsupportedOperationException("this handle has no outbox");
-    }
+    String start(Object task, Instant time);
 
     /// Starts a task after a delay.
     ///
@@ -116,16 +106,12 @@ public interface EntityHandle<S> extends EntityView<S> {
     ///
     /// @param queue any name that is not empty; a queue exists while it has tasks
     /// @return its [id][Task#id], also for [#cancel]
-    default String enqueue(String queue, Object task) {
-        throw new UnsupportedOperationException("this handle has no outbox");
-    }
+    String enqueue(String queue, Object task);
 
     /// Cancels a task or a delayed message of this entity, if it still waits for its time or behind
     /// another task of its queue, or if this call has created it.
     ///
     /// @return true if it will never run or arrive. False if it may have begun, has ended, was
     ///   cancelled before, or is not known
-    default boolean cancel(String id) {
-        throw new UnsupportedOperationException("this handle has no outbox");
-    }
+    boolean cancel(String id);
 }

@@ -26,9 +26,7 @@ public interface Range<K, V> {
     /// Only the keys, which must be records, whose first components have these values.
     ///
     /// @throws EntityException if the key has no such components
-    default Range<K, V> withPrefix(Object... components) {
-        throw new UnsupportedOperationException("this range has no prefixes");
-    }
+    Range<K, V> withPrefix(Object... components);
 
     /// From the greatest key to the smallest.
     Range<K, V> descending();

@@ -3,7 +3,6 @@ package dev.quorate.node;
 import dev.quorate.api.ClusterRole;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.node.call.RemoteParts;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -18,36 +17,26 @@ public interface Cluster {
 
     /// Addresses that nodes have registered for a purpose, such as `admin`. At least as new as the
     /// last [#view] that the caller got.
-    default Map<NodeId, String> addresses(String purpose) {
-        return Map.of();
-    }
+    Map<NodeId, String> addresses(String purpose);
 
-    /// The [ClusterVersion] as far as this node has applied group 0. It only rises, so an entry of
-    /// this version may be proposed at any later time.
-    default int version() {
-        return ClusterVersion.LATEST;
-    }
+    /// The [dev.quorate.types.ClusterVersion] as far as this node has applied group 0. It only
+    /// rises, so an entry of this version may be proposed at any later time.
+    int version();
 
     /// Why writes that add data to a vShard are refused for lack of disk space, as a sentence; null
     /// if they are not.
-    default @Nullable String growthRefusal(VShardId vshard) {
-        return null;
-    }
+    @Nullable String growthRefusal(VShardId vshard);
 
     /// Why this node has been unable to serve for seconds, while other nodes may be able to; empty
     /// otherwise. Does not block.
     ///
     /// @hidden
-    default String whyClientsLeave() {
-        return "";
-    }
+    String whyClientsLeave();
 
     /// Why the cluster serves no clients; null if it does. Does not block.
     ///
     /// @hidden
-    default @Nullable ClosedState closed() {
-        return null;
-    }
+    @Nullable ClosedState closed();
 
     /// Whether the cluster serves clients, as far as this node has seen. Does not block.
     default ClusterRole role() {
@@ -59,16 +48,12 @@ public interface Cluster {
     /// service. So is one that is about to become a standby.
     ///
     /// @hidden
-    default boolean isNew() {
-        return false;
-    }
+    boolean isNew();
 
     /// The id of the cluster whose standby this one is, or was until its promotion; empty for none.
     ///
     /// @hidden
-    default String source() {
-        return "";
-    }
+    String source();
 
     /// Time and timers for code that retries requests to this cluster.
     default Scheduler scheduler() {
@@ -78,35 +63,25 @@ public interface Cluster {
     /// This node's wall clock, corrected by those of the others, in microseconds since the epoch.
     ///
     /// @hidden
-    default long clusterMicros() {
-        return scheduler().wallMicros();
-    }
+    long clusterMicros();
 
     /// Shards of the whole cluster.
     Shards shards();
 
     /// A group, addressed directly, also while it has no vShard; null if this cluster offers none.
-    default @Nullable ReplicatedGroup group(GroupId group) {
-        return null;
-    }
+    @Nullable ReplicatedGroup group(GroupId group);
 
     /// Queries over many vShards; null if this is no node.
-    default @Nullable Queries queries() {
-        return null;
-    }
+    @Nullable Queries queries();
 
     /// What a listener needs for the calls of clients; null if this is no node.
     ///
     /// @hidden
-    default @Nullable RemoteParts remoteParts() {
-        return null;
-    }
+    @Nullable RemoteParts remoteParts();
 
     /// The same cluster, with futures that complete on `executor` instead of virtual threads.
     ///
     /// @param executor with `Runnable::run`, the caller's code runs on the node's reactor thread:
     ///   this saves a change of threads for each request, but code that blocks there stops the node
-    default Cluster completingOn(Executor executor) {
-        return this;
-    }
+    Cluster completingOn(Executor executor);
 }

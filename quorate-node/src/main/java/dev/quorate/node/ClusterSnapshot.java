@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// A refusal of a service is a [RejectedException] with the code `REFUSED`.
 public interface ClusterSnapshot {
     /// Reads one entity. [EntitySet#at] reads all of a type.
-    default <R extends @Nullable Object> R ask(Entity<?> type, String key, Read<R> message) {
-        throw new UnsupportedOperationException("this snapshot has no entities");
-    }
+    <R extends @Nullable Object> R ask(Entity<?> type, String key, Read<R> message);
 
     /// Queries one key of a service.
     <C, Q extends @Nullable Object, A extends @Nullable Object> A read(

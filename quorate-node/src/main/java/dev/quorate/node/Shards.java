@@ -80,9 +80,7 @@ public interface Shards {
     /// The cluster version, as far as this node has applied it.
     ///
     /// @hidden
-    default int clusterVersion() {
-        return 1;
-    }
+    int clusterVersion();
 
     /// Whether requests are accepted: false once the node stops.
     boolean isOpen();

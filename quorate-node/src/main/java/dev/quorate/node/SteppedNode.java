@@ -36,6 +36,7 @@ import dev.quorate.types.VShardId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -355,5 +356,20 @@ public final class SteppedNode implements Cluster {
         public Scheduler scheduler() {
             return scheduler;
         }
+    }
+
+    @Override
+    public Map<NodeId, String> addresses(String purpose) {
+        return Map.of();
+    }
+
+    @Override
+    public boolean isNew() {
+        return false;
+    }
+
+    @Override
+    public Cluster completingOn(Executor executor) {
+        return this;
     }
 }

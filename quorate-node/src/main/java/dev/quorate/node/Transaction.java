@@ -20,9 +20,7 @@ public interface Transaction {
     ///
     /// @throws dev.quorate.message.Refusal if the handler throws it
     /// @throws dev.quorate.entity.EntityException if the message cannot be executed
-    default <R extends @Nullable Object> R ask(Entity<?> type, String key, Message<R> message) {
-        throw new UnsupportedOperationException("this transaction has no entities");
-    }
+    <R extends @Nullable Object> R ask(Entity<?> type, String key, Message<R> message);
 
     /// Applies a command to this transaction's copy of a key.
     ///

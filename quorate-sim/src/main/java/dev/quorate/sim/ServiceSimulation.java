@@ -71,9 +71,7 @@ public final class ServiceSimulation {
 
         /// Whether the client's node runs the new program of a [#rollout]; the operation must use
         /// that program's services. Always true without a rollout.
-        default boolean isUpgraded() {
-            return true;
-        }
+        boolean isUpgraded();
 
         /// Random numbers that follow from the seed.
         RandomGenerator random();
@@ -93,18 +91,14 @@ public final class ServiceSimulation {
         /// test.
         ///
         /// @param body may run several times, so it must not change the model
-        default <R extends @Nullable Object> void transact(
-                List<String> keys, Function<Transaction, R> body, Consumer<Reply<R>> then) {
-            throw new UnsupportedOperationException("this client has no transactions");
-        }
+        <R extends @Nullable Object> void transact(
+                List<String> keys, Function<Transaction, R> body, Consumer<Reply<R>> then);
 
         /// Reads a snapshot of all groups; it includes everything that was answered before.
         ///
         /// @param body may run several times, so it must not change the model
-        default <R extends @Nullable Object> void snapshot(
-                Function<ClusterSnapshot, R> body, Consumer<R> then) {
-            throw new UnsupportedOperationException("this client has no snapshots");
-        }
+        <R extends @Nullable Object> void snapshot(
+                Function<ClusterSnapshot, R> body, Consumer<R> then);
     }
 
     /// The answer of a service.

@@ -9,11 +9,16 @@ import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.topology.ListenerRole;
+import dev.quorate.metadata.ClosedState;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
+import dev.quorate.node.Queries;
+import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Shards;
+import dev.quorate.node.call.RemoteParts;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.NodeId;
@@ -21,8 +26,11 @@ import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// A Redis connection to a single state machine instead of a cluster. Shows how a call is encoded
 /// in the log, and what a replica or a backup holds.
@@ -99,5 +107,70 @@ public final class DirectAccess implements Cluster, Shards {
     @Override
     public Shards shards() {
         return this;
+    }
+
+    @Override
+    public Map<NodeId, String> addresses(String purpose) {
+        return Map.of();
+    }
+
+    @Override
+    public int version() {
+        return ClusterVersion.LATEST;
+    }
+
+    @Override
+    public @Nullable String growthRefusal(VShardId vshard) {
+        return null;
+    }
+
+    @Override
+    public String whyClientsLeave() {
+        return "";
+    }
+
+    @Override
+    public @Nullable ClosedState closed() {
+        return null;
+    }
+
+    @Override
+    public boolean isNew() {
+        return false;
+    }
+
+    @Override
+    public String source() {
+        return "";
+    }
+
+    @Override
+    public long clusterMicros() {
+        return scheduler().wallMicros();
+    }
+
+    @Override
+    public @Nullable ReplicatedGroup group(GroupId group) {
+        return null;
+    }
+
+    @Override
+    public @Nullable Queries queries() {
+        return null;
+    }
+
+    @Override
+    public @Nullable RemoteParts remoteParts() {
+        return null;
+    }
+
+    @Override
+    public Cluster completingOn(Executor executor) {
+        return this;
+    }
+
+    @Override
+    public int clusterVersion() {
+        return version();
     }
 }

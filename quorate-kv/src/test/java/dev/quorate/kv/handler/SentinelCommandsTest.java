@@ -6,9 +6,9 @@ import dev.quorate.kv.KvServer;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.FakeCluster;
 import dev.quorate.kv.server.RunningServer;
+import dev.quorate.kv.server.StubCluster;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.topology.ListenerRole;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Shards;
 import dev.quorate.types.GroupId;
@@ -38,7 +38,7 @@ class SentinelCommandsTest {
     private KvServer server;
 
     /// The first node, which leads all groups but group 0.
-    private final class FirstNode implements Cluster {
+    private final class FirstNode extends StubCluster {
         @Override
         public ClusterView view() {
             ClusterView view = running.cluster().view();

@@ -10,8 +10,8 @@ import dev.quorate.kv.KvStateMachines;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.server.Client;
+import dev.quorate.kv.server.StubCluster;
 import dev.quorate.listener.client.ListenerOptions;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.ReplicatedGroup;
@@ -28,7 +28,13 @@ class GroupLogTest {
     private static final GroupId GROUP = new GroupId(1);
 
     /// A node in whose view all vShards have moved to other groups.
-    private record Emptied(Quorate node) implements Cluster {
+    private static final class Emptied extends StubCluster {
+        private final Quorate node;
+
+        Emptied(Quorate node) {
+            this.node = node;
+        }
+
         @Override
         public ClusterView view() {
             ClusterView real = node.view();

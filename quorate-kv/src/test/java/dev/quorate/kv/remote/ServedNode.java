@@ -2,6 +2,7 @@ package dev.quorate.kv.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.kv.server.StubCluster;
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.server.Client;
 import dev.quorate.listener.client.ListenerOptions;
@@ -162,7 +163,7 @@ final class ServedNode implements AfterEachCallback {
     }
 
     private static Cluster withVersion(Quorate node, int version) {
-        return new Cluster() {
+        return new StubCluster() {
             @Override
             public ClusterView view() {
                 return node.view();

@@ -8,6 +8,7 @@ import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.Shards;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.VShardId;
@@ -123,6 +124,11 @@ class ForwardedWritesTest {
         public CompletableFuture<Outcome> ask(
                 VShardId vshard, Bytes query, ReadLevel level, Duration deadline, Reach reach) {
             throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public int clusterVersion() {
+            return ClusterVersion.LATEST;
         }
 
         @Override

@@ -9,7 +9,6 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.KvStateMachines;
 import dev.quorate.metadata.ClosedState;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.Shards;
@@ -51,7 +50,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A cluster of three nodes with state machines for this node only, which run on one thread. Tests
 /// can delay or replace the outcomes.
-public final class FakeCluster implements Cluster, Shards, TransactionRunner.Source, AutoCloseable {
+public final class FakeCluster extends StubCluster
+        implements Shards, TransactionRunner.Source, AutoCloseable {
     private volatile int version = ClusterVersion.LATEST;
     static final NodeId SELF = new NodeId(1);
     public static final NodeId OTHER = new NodeId(2);
@@ -471,5 +471,10 @@ public final class FakeCluster implements Cluster, Shards, TransactionRunner.Sou
     @Override
     public @Nullable ClosedState closed() {
         return closedState;
+    }
+
+    @Override
+    public int clusterVersion() {
+        return version();
     }
 }

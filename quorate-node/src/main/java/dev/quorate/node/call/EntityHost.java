@@ -89,62 +89,44 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
     record EffectRequest(String key, SlotSet declared, @Nullable SessionKey id, long caller) {}
 
     /// Null if all transactions take locks.
-    default @Nullable Leaders leaders() {
-        return null;
-    }
+    @Nullable Leaders leaders();
 
     /// The hosted types by name.
     Map<String, EntityType> types();
 
     /// The tasks that this node has registered.
-    default Tasks tasks() {
-        return Tasks.of();
-    }
+    Tasks tasks();
 
     /// The names of the types that this program has given up on purpose.
-    default Set<String> retired() {
-        return Set.of();
-    }
+    Set<String> retired();
 
     /// Passes the node's side to the handlers.
-    default void runIn(HandlerContext context) {}
+    void runIn(HandlerContext context);
 
     /// Starts to deliver messages and to run tasks; once.
     ///
     /// @return null if this host has no outboxes
-    default @Nullable OutboxHost startOutbox(Cluster cluster, ClientNode node, GroupZero zero) {
-        return null;
-    }
+    @Nullable OutboxHost startOutbox(Cluster cluster, ClientNode node, GroupZero zero);
 
     /// The handlers that hang, the timers that fail, and the outboxes.
-    default HandlerReport report() {
-        return HandlerReport.NONE;
-    }
+    HandlerReport report();
 
     /// Lists the keys of a type that need not be hosted, each with an empty value.
-    default ScanOperation<?, String, Map.Entry<String, Bytes>> keys() {
-        throw new UnsupportedOperationException("this host cannot list its entities");
-    }
+    ScanOperation<?, String, Map.Entry<String, Bytes>> keys();
 
     /// Lists the keys of a type whose timers fail, each with an encoded
     /// [dev.quorate.entity.wire.TimerFailure].
-    default ScanOperation<?, String, Map.Entry<String, Bytes>> failedTimers() {
-        throw new UnsupportedOperationException("this host cannot list its timers");
-    }
+    ScanOperation<?, String, Map.Entry<String, Bytes>> failedTimers();
 
     /// Lists the results that a type keeps: the key of the entity, and the idempotency key in
     /// UTF-8.
-    default ScanOperation<?, String, Map.Entry<String, Bytes>> keptResults() {
-        throw new UnsupportedOperationException("this host cannot list its idempotency keys");
-    }
+    ScanOperation<?, String, Map.Entry<String, Bytes>> keptResults();
 
     /// The query with which a transaction first reads an entity.
     SlotBytes fetching(String type, String key);
 
     /// The first query of a transaction for [Copy#keptResult].
-    default SlotBytes fetchingResult(String scope, String idempotencyKey) {
-        throw new UnsupportedOperationException("this host keeps no results of transactions");
-    }
+    SlotBytes fetchingResult(String scope, String idempotencyKey);
 
     /// Creates the copy for a run.
     ///

@@ -77,19 +77,11 @@ record ClientFeed(ClientCalls calls, FeedFilter filter) implements ChangeFeed {
     }
 
     private RespValue call(List<String> words) {
-        try {
-            return calls.call(
-                    new ClientCommand(
-                            ClientCommand.Kind.WAIT,
-                            null,
-                            Stream.concat(words.stream(), Stream.of("JSONKEYS")).toList()));
-        } catch (CallRejectedException refused) {
-            // a node of 0.2.0 does not know the option
-            if (!refused.code().equals("INVALID")) {
-                throw refused;
-            }
-            return calls.call(new ClientCommand(ClientCommand.Kind.WAIT, null, words));
-        }
+        return calls.call(
+                new ClientCommand(
+                        ClientCommand.Kind.WAIT,
+                        null,
+                        Stream.concat(words.stream(), Stream.of("JSONKEYS")).toList()));
     }
 
     private static FeedChange.Element element(RespValue one) {

@@ -220,7 +220,7 @@ public final class QuorateClient implements Locks, AutoCloseable {
     /// Lets a procedure commit once for all its calls with the caller's own key, such as an HTTP
     /// `Idempotency-Key`. Later calls get the first result or refusal; with another message they
     /// fail with `KEY_REUSED`. With entities the result is kept for a day, also in backups; with
-    /// services for half an hour. Needs cluster version 6.
+    /// services for half an hour.
     public ClientProcedures once(String idempotencyKey) {
         return new ClientProcedures(calls, OnceOption.of(ClientCalls.requireText(idempotencyKey)));
     }
@@ -256,7 +256,7 @@ public final class QuorateClient implements Locks, AutoCloseable {
     }
 
     /// Removes a sequence, if it exists, and frees its part of the quota. A later sequence of that
-    /// name begins above its numbers. Needs cluster version 6.
+    /// name begins above its numbers.
     public void dropSequence(String sequence) {
         var unused =
                 calls.call(

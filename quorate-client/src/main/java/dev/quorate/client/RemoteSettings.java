@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The settings that applications keep in the cluster: short texts, which nodes have in
-/// `Quorate.settings()`. All calls are linearizable, and need cluster version 6. Immutable.
+/// `Quorate.settings()`. All calls are linearizable. Immutable.
 ///
 /// A name has at most 128 characters, and a value 4,096. Names that begin with `cluster.`,
 /// `admin.`, `redis.` or `tables.` are not served. Key patterns apply to `setting/` and the name.

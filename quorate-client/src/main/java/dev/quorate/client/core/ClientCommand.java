@@ -2,7 +2,6 @@ package dev.quorate.client.core;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +38,6 @@ public record ClientCommand(Kind kind, @Nullable String key, List<String> words)
         WAITS,
         SESSION
     }
-
-    private static final Set<String> SINCE_PROTOCOL_2 =
-            Set.of("Q.DROP", "Q.GETSETTING", "Q.PUTSETTING", "Q.SETTINGS");
 
     /// A command for any node.
     public static ClientCommand of(Kind kind, Object... words) {
@@ -82,12 +78,6 @@ public record ClientCommand(Kind kind, @Nullable String key, List<String> words)
     /// Whether it is a message that may change an entity or a service.
     public boolean isWrite() {
         return kind == Kind.WRITE || kind == Kind.KEYED_WRITE;
-    }
-
-    /// Whether nodes before cluster version 6 lack it.
-    boolean needsProtocol2() {
-        return SINCE_PROTOCOL_2.contains(words.get(0))
-                || (kind == Kind.KEYED_WRITE && !words.get(0).equals("Q.WRITE"));
     }
 
     Pool pool() {

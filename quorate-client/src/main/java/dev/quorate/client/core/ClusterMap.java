@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// The last reply to `Q.INFO`: the leaders of the slots, and log time.
 final class ClusterMap {
     private static final int SLOTS = 16_384;
+    private static final int PROTOCOL = 2;
     private static final int ROLE = 4;
     private static final int SOURCE = 5;
     private static final long AGE_NANOS_MAX = 30 * ClientTime.SECOND_NANOS;
@@ -27,7 +28,6 @@ final class ClusterMap {
     private String source = "";
     private final Set<String> former = new LinkedHashSet<>();
     private long logMicros;
-    private long protocol;
     private @Nullable ClientTime received;
     private boolean isTimeDoubted;
 
@@ -47,6 +47,11 @@ final class ClusterMap {
         SUCCESSOR,
         /// A source or standby of the client's own that it must not use now.
         RELATED
+    }
+
+    /// Whether a reply is from a node that speaks the protocol of this client.
+    static boolean hasProtocol(RespValue info) {
+        return info.at(0).number() >= PROTOCOL;
     }
 
     /// Whether a reply is from a cluster that nothing has used yet. It may be about to become a
@@ -75,7 +80,7 @@ final class ClusterMap {
                         .formatted(id, cluster));
     }
 
-    /// Nodes before 0.5.0 report neither a role nor a source.
+    /// Nodes of 0.4.0 report neither a role nor a source.
     private static String textAt(RespValue info, int index) {
         return index < info.items().size() ? info.at(index).text() : "";
     }
@@ -113,7 +118,6 @@ final class ClusterMap {
         if (!cluster.isEmpty() && !cluster.equals(id)) {
             former.add(cluster);
             ranges = new TreeMap<>();
-            protocol = 0;
         }
         NavigableMap<Long, Range> next = new TreeMap<>();
         Set<String> all = new LinkedHashSet<>(seeds);
@@ -122,7 +126,6 @@ final class ClusterMap {
             all.add(range.at(2).text());
         }
         logMicros = info.at(2).number();
-        protocol = Math.max(protocol, info.at(0).number());
         cluster = id;
         role = textAt(info, ROLE);
         source = textAt(info, SOURCE);
@@ -138,11 +141,6 @@ final class ClusterMap {
 
     List<String> addresses() {
         return addresses;
-    }
-
-    /// Whether a node has reported protocol 2, which all nodes then have.
-    boolean hasProtocol2() {
-        return protocol >= 2;
     }
 
     /// Whether [#logMicros] is recent enough for the expiry of a write.

@@ -34,7 +34,7 @@ final class NodeConnection {
     boolean isProbed;
 
     /// Whether its login has asked for the brief `Q.INFO`.
-    boolean isLoginBrief;
+    final boolean isLoginBrief;
 
     /// Whether it belongs to a [ClusterSearch], and is closed unless it finds an open cluster.
     boolean isSearching;
@@ -81,12 +81,6 @@ final class NodeConnection {
     /// The brief form omits most of the thousand ranges of slots, which only calls need.
     static List<String> info(boolean isBrief) {
         return isBrief ? List.of("Q.INFO", "BRIEF") : List.of("Q.INFO");
-    }
-
-    /// Repeats the login's `Q.INFO` for a node of 0.2.0.
-    void askForFullInfo() {
-        isLoginBrief = false;
-        network.send(id, RespStream.encode(info(isLoginBrief)));
     }
 
     boolean isReady() {

@@ -28,6 +28,10 @@ final class NodeConnections {
     private static final long STAGGER_NANOS = SECOND / 5;
 
     private static final long IDLE_NANOS = 20 * SECOND;
+    private static final String TOO_OLD =
+            "it is no node of Quorate 0.4.0 or later, or its upgrade is not finalized: upgrade all"
+                    + " nodes, and run `quorate upgrade finalize`";
+
     private static final List<String> REFUSED_LOGINS =
             List.of("WRONGPASS", "NOAUTH", "NOPERM", "DENIED");
 
@@ -273,17 +277,11 @@ final class NodeConnections {
     }
 
     private void untagged(NodeConnection connection, RespValue reply) {
-        if (reply instanceof RespValue.Failure refusal
-                && refusal.code().equals("INVALID")
-                && connection.isLoginBrief) {
-            connection.askForFullInfo();
-            return;
-        }
         if (reply instanceof RespValue.Failure failure) {
             boolean isOld = failure.message().startsWith("unknown command");
             String cause =
                     switch (isOld ? "" : failure.code()) {
-                        case "" -> "it has no commands for clients: upgrade it";
+                        case "", "INVALID" -> TOO_OLD;
                         case "NOAUTH" -> "it needs a login: give the client a user and a password";
                         case "WRONGPASS" ->
                                 "the password of the user "
@@ -306,6 +304,11 @@ final class NodeConnections {
 
     /// The client leaves its cluster only if that is closed, or serves it no more (rule C14).
     private void loggedIn(NodeConnection connection, RespValue info) {
+        if (!ClusterMap.hasProtocol(info)) {
+            // not final: a node that replays its log passes through earlier cluster versions
+            drop(connection, "TRYAGAIN", TOO_OLD, /* isFinal= */ false);
+            return;
+        }
         boolean isBetter =
                 isComparing
                         && !ClusterMap.isOfNewCluster(info)
@@ -493,7 +496,7 @@ final class NodeConnections {
             return;
         }
         connection.isProbed = true;
-        boolean isBrief = !wantsLeaders && map.hasProtocol2();
+        boolean isBrief = !wantsLeaders;
         connection.send(
                 NodeConnection.info(isBrief),
                 timers.nanos(),

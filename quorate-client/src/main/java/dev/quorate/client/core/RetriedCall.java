@@ -56,7 +56,7 @@ public final class RetriedCall {
     private int failures;
     private boolean hasEnded;
 
-    /// Whether it asks for a timed lock.
+    /// Whether it asks for a timed lock, so that each attempt has an expiry of its own.
     boolean isTimedRequest;
 
     /// Whether its words have a number that means something else in another cluster.
@@ -101,14 +101,6 @@ public final class RetriedCall {
         }
         NodeConnections connections = core.connections;
         NodeConnection connection = connections.choose(core.routes.routed(command), avoided);
-        if (connection != null && command.needsProtocol2() && !connections.map.hasProtocol2()) {
-            connections.refreshSoon();
-            fail(
-                    "INVALID",
-                    "UNSUPPORTED this call needs cluster version 6: upgrade all nodes, and see"
-                            + " `quorate upgrade`");
-            return;
-        }
         if (connection != null
                 && inFlight.stream().anyMatch(one -> one.address.equals(connection.address))) {
             avoided = connection.address;
@@ -138,12 +130,8 @@ public final class RetriedCall {
         }
     }
 
-    private boolean isHedged() {
-        return command.runsHandler() && core.connections.map.hasProtocol2();
-    }
-
     private void planHedge(NodeConnection connection) {
-        if (isHedged() && leftNanos() - limitNanos > PAUSE_NANOS_MAX) {
+        if (command.runsHandler() && leftNanos() - limitNanos > PAUSE_NANOS_MAX) {
             plan(limitNanos, () -> hedge(connection));
         }
     }
@@ -167,10 +155,8 @@ public final class RetriedCall {
     /// @return false while log time is not known
     private boolean identify(NodeConnection connection) {
         ClusterMap map = core.connections.map;
-        boolean needsId =
-                map.hasProtocol2() ? command.isWrite() : command.kind() == ClientCommand.Kind.WRITE;
-        boolean lacksId = needsId && identity.isEmpty();
-        if ((lacksId || hasExpiry()) && !map.hasLogTime(core.timers.now())) {
+        boolean lacksId = command.isWrite() && identity.isEmpty();
+        if ((lacksId || isTimedRequest) && !map.hasLogTime(core.timers.now())) {
             core.connections.probe(connection);
             return false;
         }
@@ -178,17 +164,9 @@ public final class RetriedCall {
             return true;
         }
         long expiry = map.logMicros(core.timers.now()) + leftNanos() / 1_000 + GRACE_MICROS;
-        sequenceNumber = map.hasProtocol2() ? core.series.next() : null;
-        identity =
-                sequenceNumber == null
-                        ? List.of("ID", core.newId(), Long.toString(expiry))
-                        : sequenceNumber.words(expiry);
+        sequenceNumber = core.series.next();
+        identity = sequenceNumber.words(expiry);
         return true;
-    }
-
-    /// Whether each attempt has an expiry of its own.
-    private boolean hasExpiry() {
-        return isTimedRequest && core.connections.map.hasProtocol2();
     }
 
     /// Lets the next attempt take a new id. No attempt with the present one may have been applied.
@@ -204,7 +182,7 @@ public final class RetriedCall {
     private List<String> words(boolean asksForKey) {
         List<String> words = new ArrayList<>(command.words());
         words.addAll(identity);
-        if (hasExpiry()) {
+        if (isTimedRequest) {
             long expiry = core.connections.map.logMicros(core.timers.now()) + TIMED_REQUEST_MICROS;
             words.addAll(List.of("EXPIRY", Long.toString(expiry)));
         }
@@ -215,7 +193,7 @@ public final class RetriedCall {
             // before the deadline, so that a rejection arrives in time
             long nanos =
                     Math.min(
-                            isHedged() ? LIMIT_NANOS_MAX : limitNanos,
+                            command.runsHandler() ? LIMIT_NANOS_MAX : limitNanos,
                             leftNanos() - Math.min(250 * MILLI, leftNanos() / 10));
             words.addAll(List.of("TIMEOUT", Long.toString(Math.max(1, nanos / MILLI))));
         }
@@ -230,9 +208,7 @@ public final class RetriedCall {
         private final NodeConnection connection;
         private final ClientTime time = core.timers.now();
         private final WriteSeries.@Nullable SequenceNumber own = sequenceNumber;
-        private final boolean asksForKey =
-                core.connections.map.hasProtocol2()
-                        && core.routes.asks(command, core.timers.nanos());
+        private final boolean asksForKey = core.routes.asks(command, core.timers.nanos());
 
         Sent(NodeConnection connection) {
             this.connection = connection;
@@ -252,7 +228,7 @@ public final class RetriedCall {
             } else if (error == null || RESULTS.contains(error.code())) {
                 end(new CallEnd.Replied(reply, time, connection.address));
             } else if (RETRIED.contains(error.code())) {
-                if (hasExpiry()) {
+                if (isTimedRequest) {
                     core.connections.map.doubtLogTime(); // it may be the cause
                 }
                 retry(connection.address + ": " + error.message(), error.code().equals("UNKNOWN"));

@@ -114,10 +114,7 @@ public final class SessionClaim {
     }
 
     private boolean isTry() {
-        return spec.kind() == Kind.LOCK
-                && spec.waitNanos() < QUEUE_NANOS_MIN
-                && mayTry
-                && core.connections.map.hasProtocol2();
+        return spec.kind() == Kind.LOCK && spec.waitNanos() < QUEUE_NANOS_MIN && mayTry;
     }
 
     /// Another holder has the lock. A late copy of the try must not get it (rule C8).

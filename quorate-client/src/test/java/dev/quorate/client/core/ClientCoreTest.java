@@ -29,7 +29,7 @@ class ClientCoreTest {
     private final Set<String> silent = new HashSet<>();
     private String hello = "%0\r\n";
     private String cluster = "c1";
-    private int protocol = 1;
+    private int protocol = 2;
     private long logMicros = LOG_MICROS;
     private String slots = "*0\r\n";
     private ClientTime now = new ClientTime(Long.MAX_VALUE - SECOND, 5);
@@ -73,9 +73,7 @@ class ClientCoreTest {
             } else if (!silent.contains(open.get(connection))) {
                 String reply =
                         words.get(0).equals("Q.INFO")
-                                ? (words.size() > protocol
-                                        ? "-INVALID MALFORMED arguments\r\n"
-                                        : info)
+                                ? info
                                 : words.size() == 2 ? hello : push(words.get(1), info);
                 automatic.add(() -> receive(connection, reply));
             }
@@ -179,11 +177,11 @@ class ClientCoreTest {
     void aWriteIsResentToAnotherNodeWithTheSameIdAndAnExpiryInLogTime() {
         write("k");
         Sent first = last();
-        assertThat(first.words().get(7)).isEqualTo(Long.toString(LOG_MICROS + 15_000_000));
+        assertThat(first.words().get(8)).isEqualTo(Long.toString(LOG_MICROS + 15_000_000));
         step(() -> core.disconnected(first.connection(), "reset", false));
         pass(20);
         assertThat(last().address()).isNotEqualTo(first.address());
-        assertThat(last().words()).isEqualTo(first.words());
+        assertThat(last().words().subList(0, 9)).isEqualTo(first.words().subList(0, 9));
         reply(last(), "+5");
         assertThat(ends).singleElement().isInstanceOf(CallEnd.Replied.class);
     }
@@ -202,22 +200,21 @@ class ClientCoreTest {
 
     @Test
     void anExpiryFromANodeWithAWrongClockIsReplaced() {
-        for (protocol = 1; protocol <= 2; protocol++) {
-            // a further connection would ask for the time anyway
-            core = clientOf("a:1");
-            logMicros = LOG_MICROS + 3_600_000_000L;
-            write("k");
-            Sent first = last();
-            logMicros = LOG_MICROS;
+        // a further connection would ask for the time anyway
+        core = clientOf("a:1");
+        logMicros = LOG_MICROS + 3_600_000_000L;
+        write("k");
+        Sent first = last();
+        logMicros = LOG_MICROS;
 
-            reply(first, "-INVALID MALFORMED the expiry of the id is more than five minutes ahead");
-            pass(100);
+        reply(first, "-INVALID MALFORMED the expiry of the id is more than five minutes ahead");
+        pass(100);
 
-            assertThat(Long.parseLong(last().words().get(6 + protocol)))
-                    .isBetween(LOG_MICROS, LOG_MICROS + 15_000_000);
-            reply(last(), "+5");
-        }
-        assertThat(ends).hasSize(2).allMatch(CallEnd.Replied.class::isInstance);
+        assertThat(Long.parseLong(last().words().get(8)))
+                .isBetween(LOG_MICROS, LOG_MICROS + 15_000_000);
+        reply(last(), "+5");
+
+        assertThat(ends).singleElement().isInstanceOf(CallEnd.Replied.class);
     }
 
     @Test
@@ -232,7 +229,7 @@ class ClientCoreTest {
 
         assertThat(sent).hasSize(3);
         assertThat(last().address()).isNotEqualTo(sent.get(1).address());
-        assertThat(last().words().subList(0, 8)).isEqualTo(first.words().subList(0, 8));
+        assertThat(last().words().subList(0, 9)).isEqualTo(first.words().subList(0, 9));
         assertThat(ends).isEmpty();
     }
 
@@ -248,7 +245,6 @@ class ClientCoreTest {
 
     @Test
     void aSlowAttemptKeepsTheWholeDeadlineAndIsHedgedOnceOnEachNode() {
-        protocol = 2;
         write("k");
         Sent first = last();
         assertThat(first.text()).endsWith("TIMEOUT 9750");
@@ -260,7 +256,6 @@ class ClientCoreTest {
 
     @Test
     void behindALoadBalancerAStuckWriteGetsANewConnection() {
-        protocol = 2;
         core = clientOf("a:1");
         step(() ->
                 core.call(
@@ -276,7 +271,6 @@ class ClientCoreTest {
 
     @Test
     void aReplyIsReadAsItsOwnAttemptHasAskedForIt() {
-        protocol = 2;
         for (int call = 0; call < 2; call++) {
             step(() ->
                     core.call(
@@ -301,7 +295,6 @@ class ClientCoreTest {
 
     @Test
     void aRejectedHedgeSaysNothingAboutTheAttemptInFlight() {
-        protocol = 2;
         write("k");
         Sent first = last();
         pass(2_600);
@@ -443,7 +436,6 @@ class ClientCoreTest {
 
     @Test
     void resultsAreAcknowledgedUpToTheOldestOpenWriteAndASlowOneEndsItsSeries() {
-        protocol = 2;
         String large = "+" + "x".repeat(300_000);
         List.of("a", "slow", "b").forEach(this::write);
         List<Sent> writes = sent("Q.WRITE");
@@ -464,7 +456,6 @@ class ClientCoreTest {
 
     @Test
     void aWriteKeepsItsNumberOnlyWhileAnAttemptMayBeApplied() {
-        protocol = 2;
         write("k");
         for (String error : List.of("-TRYAGAIN full", "-UNKNOWN link broke", "-TRYAGAIN full")) {
             reply(last(), error);
@@ -478,7 +469,6 @@ class ClientCoreTest {
 
     @Test
     void aTryThatMayHaveALateCopyIsReleased() {
-        protocol = 2;
         lock(0);
         assertThat(last().text()).isEqualTo("Q.TRY 9 1 x");
         reply(last(), "_");
@@ -493,7 +483,6 @@ class ClientCoreTest {
 
     @Test
     void aUserWhoMayOnlyClaimStillTries() {
-        protocol = 2;
         lock(0);
 
         reply(last(), "-NOPERM no right to run q.try");
@@ -539,7 +528,6 @@ class ClientCoreTest {
 
     @Test
     void eachAttemptForATimedLockExpiresByTheLatestLogTime() {
-        protocol = 2;
         step(() -> core.timedHolder("job").take(1_000, 10 * SECOND, ends::add));
         assertThat(last().text()).endsWith(" 1000 EXPIRY " + (LOG_MICROS + 15_000_000));
 
@@ -549,13 +537,6 @@ class ClientCoreTest {
 
         assertThat(Long.parseLong(last().words().get(5)) - logMicros)
                 .isBetween(15_000_000L, 15_100_000L);
-    }
-
-    @Test
-    void aRequestForATimedLockHasNoExpiryInProtocol1() {
-        step(() -> core.timedHolder("job").take(1_000, 10 * SECOND, ends::add));
-
-        assertThat(last().text()).matches("Q.HOLD job \\S+ 1000");
     }
 
     private void pay(String from) {
@@ -572,7 +553,6 @@ class ClientCoreTest {
 
     @Test
     void aProcedureGoesToTheLeaderOfItsKeyOnceANodeHasNamedOne() {
-        protocol = 2;
         slots = "*1\r\n*3\r\n:0\r\n:16383\r\n+c:1\r\n";
         pay("ada");
         assertThat(last().words()).contains("WITHKEY");
@@ -585,9 +565,13 @@ class ClientCoreTest {
     }
 
     @Test
-    void aNodeWithProtocol1IsNotAskedForAKey() {
-        pay("ada");
-        assertThat(last().words()).doesNotContain("WITHKEY");
+    void aNodeWithProtocol1GetsNoCommandAndTheErrorNamesTheRemedy() {
+        protocol = 1;
+        write("k");
+        pass(10_000);
+
+        assertThat(sent).isEmpty();
+        assertThat(((CallEnd.NotApplied) ends.get(0)).sentence()).contains("upgrade all nodes");
     }
 
     @Test

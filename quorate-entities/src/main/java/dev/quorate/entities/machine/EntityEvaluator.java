@@ -424,8 +424,6 @@ final class EntityEvaluator implements EffectEvaluator {
                 var _ = slots.admit(slot, revisionOf(slot));
             }
             slots.growWith(slot -> call.onLane(() -> join(slots, slot), new UsedSlots.Denied()));
-        } else if (work instanceof Message message) {
-            call.allow(message.caller());
         }
         CallRun run = newRun(call, slots);
         Started own = new Started(work, name, slots);

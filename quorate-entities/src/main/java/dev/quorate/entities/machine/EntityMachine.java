@@ -243,7 +243,7 @@ public final class EntityMachine extends RowMachine
     }
 
     /// Executes a read on the lane, at the present time.
-    Bytes read(EntityRequest.Call call, EntityRequest.Caller caller, long logMicros) {
+    Bytes read(EntityRequest.Call call, long logMicros) {
         Supplier<LaneCall.View> freezer =
                 () -> {
                     FrozenRows frozen = freeze();
@@ -251,7 +251,6 @@ public final class EntityMachine extends RowMachine
                 };
         return read(
                 call,
-                caller,
                 keys().entities().source(),
                 keys().rows(),
                 freezer,
@@ -264,14 +263,12 @@ public final class EntityMachine extends RowMachine
     /// @param freezer keeps these rows for a handler that is detached
     Bytes read(
             EntityRequest.Call call,
-            EntityRequest.Caller caller,
             RowSource source,
             Rows rows,
             Supplier<LaneCall.View> freezer,
             long micros,
             Handlers.Place place) {
         LaneCall lent = evaluator.newRead(call, source, freezer);
-        lent.allow(caller);
         return evaluator.calls.read(
                 lent,
                 () ->

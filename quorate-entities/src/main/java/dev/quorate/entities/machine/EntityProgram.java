@@ -67,8 +67,7 @@ final class EntityProgram implements RowProgram {
         Supplier<ReadHandle> entity =
                 () -> handlers.open(request, keys.entities().source(), keys.rows(), logMicros);
         return switch (request) {
-            case EntityRequest.Call call ->
-                    machine.get().read(call, EntityRequest.callerOf(query), logMicros);
+            case EntityRequest.Call call -> machine.get().read(call, logMicros);
             case EntityRequest.Show show ->
                     Handlers.unlessUnsupported(
                                     () -> EntityJson.of(entity.get(), show.elementsMax()))

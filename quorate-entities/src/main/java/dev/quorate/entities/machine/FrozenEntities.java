@@ -70,7 +70,6 @@ public class FrozenEntities implements MaskedReader, AutoCloseable {
     public Bytes read(Bytes query, SlotSet mask) {
         return machine.read(
                 callIn(query),
-                EntityRequest.Caller.UNNAMED,
                 frozen.view(),
                 frozen.rows(),
                 this::share,

@@ -1,7 +1,6 @@
 package dev.quorate.entities.machine;
 
 import dev.quorate.entity.EntityException;
-import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.RowSource;
 import dev.quorate.kv.keyspace.EntityName;
@@ -47,9 +46,6 @@ final class LaneCall implements RowSource {
     final boolean isRead;
     final long deadlineNanos;
 
-    /// How long it may take even beyond that; see [#allow].
-    long allowedNanos;
-
     private final Thread thread = Thread.currentThread();
     private final ReentrantLock lock = new ReentrantLock();
     private final Supplier<View> freezer;
@@ -77,11 +73,6 @@ final class LaneCall implements RowSource {
         this.rows = rows;
         this.freezer = freezer;
         this.deadlineNanos = deadlineNanos;
-    }
-
-    /// Gives the call the time that its caller allows; before it runs.
-    void allow(EntityRequest.Caller caller) {
-        allowedNanos = caller.handlerMillis() * 1_000_000L;
     }
 
     /// A call that never was on a lane.

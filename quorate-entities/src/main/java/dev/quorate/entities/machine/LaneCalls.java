@@ -155,8 +155,7 @@ final class LaneCalls {
         away.limitNanos =
                 nowNanos
                         + Math.clamp(
-                                Math.max(left.call.deadlineNanos - nowNanos, left.call.allowedNanos)
-                                        - REPLY_NANOS,
+                                left.call.deadlineNanos - nowNanos - REPLY_NANOS,
                                 LIMIT_NANOS_MIN,
                                 LIMIT_NANOS_MAX);
         left.detached = away;

@@ -37,7 +37,7 @@ final class LeaderBodies implements EntityHost.Leaders {
     record Body(SlotSet declared, Function<EntityHost.Copy, @Nullable Bytes> code) {}
 
     void start(Cluster running) {
-        // a node of 0.3.0 may forward its own request, whose number must not name a body here
+        // the number in a request from another node or process must not name a body here
         lastNumber.set(running.scheduler().randomId());
         cluster = running.completingOn(Runnable::run);
     }
@@ -73,8 +73,7 @@ final class LeaderBodies implements EntityHost.Leaders {
         long number = lastNumber.incrementAndGet();
         byNumber.put(number, new Body(asked.declared(), body));
         EntityRequest request = new EntityRequest.Transact(asked.key(), number);
-        Bytes encoded =
-                request.encode(new EntityRequest.Caller(asked.caller(), 0), running.version());
+        Bytes encoded = request.encode(new EntityRequest.Caller(asked.caller()), running.version());
         VShardId vshard = KeySlot.vshardOfSlot(request.slot());
         Shards shards = running.shards().withoutRetries();
         // never forwarded, also not after a change of leader: no other node has the body

@@ -102,7 +102,7 @@ public final class GreedyLoaders {
         requireKeptAtMost(WRITES / 4, "the acknowledged results");
     }
 
-    /// A client of 0.2.0 gets its share, and no more.
+    /// A client that acknowledges no results gets its share, and no more.
     public void loadWithoutAcknowledging(SimClient client) {
         long before = keptForMinutes();
         long expiry = cluster.simulation().trueTimeMicros() + MINUTES_NANOS / 1_000;

@@ -53,7 +53,7 @@ class RemoteCommandsTest {
     }
 
     private KvServer listen(ListenerOptions options) throws IOException {
-        return served.listen(node, node.version(), locks, options);
+        return served.listen(node, locks, options);
     }
 
     private KvServer listen() throws IOException {
@@ -278,9 +278,7 @@ class RemoteCommandsTest {
     void aNodeThatCannotServeThemYetNamesTheCause() throws IOException {
         ListenerOptions options = ServedNode.options(ListenerRole.PLAIN);
 
-        assertThat(served.connect(served.listen(node, 4, locks, options)).call("Q.INFO"))
-                .startsWith("-TRYAGAIN the commands Q.* need cluster version 5");
-        assertThat(served.connect(served.listen(node, 5, null, options)).call("Q.NEXT s"))
+        assertThat(served.connect(served.listen(node, null, options)).call("Q.NEXT s"))
                 .startsWith("-TRYAGAIN this node does not serve sessions");
     }
 

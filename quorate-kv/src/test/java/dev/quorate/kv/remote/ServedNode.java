@@ -2,7 +2,6 @@ package dev.quorate.kv.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.kv.server.StubCluster;
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.server.Client;
 import dev.quorate.listener.client.ListenerOptions;
@@ -10,11 +9,9 @@ import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.node.Cluster;
-import dev.quorate.node.ClusterView;
 import dev.quorate.node.Json;
 import dev.quorate.node.Procedures;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.Shards;
 import dev.quorate.node.remote.RemoteCalls;
 import dev.quorate.node.remote.RemoteCoordination;
 import dev.quorate.service.CommandRefused;
@@ -145,40 +142,18 @@ final class ServedNode implements AfterEachCallback {
         return client;
     }
 
-    /// A server of the node with another version, and other calls for locks.
+    /// A server of the node with other calls for locks.
     KvServer listen(
-            Quorate node,
-            int version,
-            @Nullable RemoteCoordination coordination,
-            ListenerOptions options)
+            Quorate node, @Nullable RemoteCoordination coordination, ListenerOptions options)
             throws IOException {
         RemoteCalls own = RemoteCalls.of(node);
         KvServer server =
                 KvServer.start(
-                        withVersion(node, version),
+                        node,
                         options,
                         new RemoteCalls(own.data(), coordination, own.feed(), own.logMicros()));
         open.push(server);
         return server;
-    }
-
-    private static Cluster withVersion(Quorate node, int version) {
-        return new StubCluster() {
-            @Override
-            public ClusterView view() {
-                return node.view();
-            }
-
-            @Override
-            public Shards shards() {
-                return node.shards();
-            }
-
-            @Override
-            public int version() {
-                return version;
-            }
-        };
     }
 
     @Override

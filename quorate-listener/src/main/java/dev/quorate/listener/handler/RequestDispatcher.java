@@ -8,7 +8,6 @@ import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.client.LiveCounters;
 import dev.quorate.listener.client.PendingAnswer;
 import dev.quorate.listener.client.Plan;
-import dev.quorate.listener.client.Users;
 import dev.quorate.listener.remote.RemoteCommands;
 import dev.quorate.listener.request.CommandDefinition;
 import dev.quorate.listener.request.CommandFlag;
@@ -122,9 +121,6 @@ public class RequestDispatcher {
             CommandDefinition<ListenerCommand> command = table.check(request);
             CommandSpec spec = command.spec();
             session.began(spec.name(), System.nanoTime());
-            if (spec.group() == CommandGroup.QUORATE && !session.user().equals(Users.NONE)) {
-                remote.requireVersion();
-            }
             clients.users().check(session, spec, request);
             requireOpenCluster(spec, request);
             if (hasLargeRequests()) {

@@ -6,7 +6,6 @@ import dev.quorate.listener.client.Users;
 import dev.quorate.listener.request.AccessRules;
 import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.listener.request.RefusedException;
-import dev.quorate.listener.resp.Protocol;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.node.remote.RemoteCaller;
 import dev.quorate.types.Bytes;
@@ -56,10 +55,6 @@ public final class CallerRights implements RemoteCaller {
     /// The number of the client's connection.
     long connection() {
         return session.id();
-    }
-
-    boolean speaksResp3() {
-        return session.protocol() == Protocol.RESP3;
     }
 
     /// Whether the user may read a name such as `setting/log.level`, by the rules in force now.

@@ -12,7 +12,6 @@ import dev.quorate.types.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -20,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Parses one command for entities, services or procedures.
 final class EntityCommands {
-    private static final Set<Long> OLD_CLIENT_MILLIS =
-            Set.of(2_000L, 4_000L, 8_000L, 16_000L, 32_000L);
 
     private final RemoteData data;
     private final CallerRights caller;
@@ -54,8 +51,7 @@ final class EntityCommands {
                 caller,
                 () ->
                         RemoteReplies.of(
-                                data.read(
-                                        message, caller.connection(), isLimitOfOldClient(), limit),
+                                data.read(message, caller.connection(), limit),
                                 read -> {
                                     Reply result = new Reply.Bulk(read.result());
                                     return wantsPosition
@@ -63,12 +59,6 @@ final class EntityCommands {
                                                     result, RemoteReplies.position(read.position()))
                                             : result;
                                 }));
-    }
-
-    /// The client of 0.2.0 does not send its deadline. It gives a read two seconds, and doubles
-    /// that whenever they are used up. Later clients send the time that is left.
-    private boolean isLimitOfOldClient() {
-        return caller.speaksResp3() && OLD_CLIENT_MILLIS.contains(limit.toMillis());
     }
 
     RemoteCommand batch() {

@@ -16,7 +16,6 @@ import dev.quorate.node.Cluster;
 import dev.quorate.node.remote.RemoteCalls;
 import dev.quorate.node.remote.RemoteError;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -126,16 +125,6 @@ public final class RemoteCommands {
             return command.handler().plan(this, caller, new RemoteArguments(request));
         } catch (RemoteError invalid) {
             return new Plan.Answer(RemoteReplies.error(invalid));
-        }
-    }
-
-    /// Refuses all of these commands while the cluster's version lacks them.
-    public void requireVersion() throws RefusedException {
-        int version = cluster.version();
-        if (!ClusterFeature.CLIENT_COMMANDS.isIn(version)) {
-            throw RefusedException.because(
-                    "TRYAGAIN the commands Q.* need cluster version %d, and this node has version %d: see `quorate upgrade`"
-                            .formatted(ClusterFeature.CLIENT_COMMANDS.since(), version));
         }
     }
 

@@ -10,7 +10,6 @@ import dev.quorate.node.remote.RemoteData;
 import dev.quorate.node.remote.RemoteError;
 import dev.quorate.node.remote.RemoteEvent;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Encodes the results and errors of commands `Q.*`.
 public final class RemoteReplies {
+    /// The first element of `Q.INFO`.
+    private static final int PROTOCOL = 2;
 
     private RemoteReplies() {}
 
@@ -84,7 +85,7 @@ public final class RemoteReplies {
             }
         }
         return Reply.list(
-                new Reply.Int(ClusterFeature.CLIENT_PROTOCOL_2.isIn(cluster.version()) ? 2 : 1),
+                new Reply.Int(PROTOCOL),
                 Reply.text(topology.view().cluster().toString()),
                 new Reply.Int(logMicros),
                 new Reply.Sequence(slots),

@@ -82,18 +82,16 @@ public sealed interface EntityRequest {
         }
     }
 
-    /// Who has sent a request. It affects only when and how long its handler runs.
+    /// Who has sent a request. It affects only when its handler runs.
     ///
     /// @param id callers with different ids take turns on a lane (rule G1)
-    /// @param handlerMillis how long the handler may take even beyond the request's deadline,
-    ///   because the caller will retry with a longer one
-    record Caller(long id, int handlerMillis) {
+    record Caller(long id) {
         /// For requests that name none.
-        public static final Caller UNNAMED = new Caller(0, 0);
+        public static final Caller UNNAMED = new Caller(0);
 
         /// The code on a node.
         public static Caller of(NodeId node) {
-            return new Caller(node.value(), 0);
+            return new Caller(node.value());
         }
     }
 
@@ -191,7 +189,7 @@ public sealed interface EntityRequest {
     default Bytes encode(Caller caller, int clusterVersion) {
         BytesWriter out = new BytesWriter().u8(FORMAT).text(key()).text(type());
         if (ClusterFeature.NAMED_CALLERS.isIn(clusterVersion)) {
-            out.u8(CALLER).i64(caller.id()).i32(caller.handlerMillis());
+            out.u8(CALLER).i64(caller.id()).i32(0); // reserved
         }
         switch (this) {
             case Call call -> {
@@ -238,7 +236,7 @@ public sealed interface EntityRequest {
         in.u8();
         in.bytes();
         in.bytes();
-        return in.u8() == CALLER ? new Caller(in.i64(), in.i32()) : Caller.UNNAMED;
+        return in.u8() == CALLER ? new Caller(in.i64()) : Caller.UNNAMED;
     }
 
     /// Decodes a request.

@@ -27,7 +27,6 @@ import dev.quorate.session.Acknowledgement;
 import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -95,7 +94,7 @@ public final class RemoteData {
             SessionKey key = Objects.requireNonNullElse(shared, checked(id).sessionKey(vshard));
             return target.write(
                     message,
-                    id.caller(logMicros.getAsLong()),
+                    id.caller(),
                     idempotencyKey,
                     limit,
                     (entry, left) -> send(id.sender(), key, entry, left));
@@ -133,7 +132,6 @@ public final class RemoteData {
     /// @return the number of groups that had some
     public CompletableFuture<Integer> acknowledge(WriteId last) {
         return guarded(() -> {
-            requireProtocol2();
             Bytes entry = new Acknowledgement(last.high(), last.low(), last.number()).encode();
             List<CompletableFuture<Void>> sent = new ArrayList<>();
             for (List<SessionKey> keys : shares.upTo(last)) {
@@ -154,26 +152,12 @@ public final class RemoteData {
         });
     }
 
-    private void requireProtocol2() {
-        if (!ClusterFeature.CLIENT_PROTOCOL_2.isIn(cluster.version())) {
-            throw new RemoteError(
-                    RemoteError.Code.TRYAGAIN,
-                    "a series needs cluster version 6, and this node has version "
-                            + cluster.version());
-        }
-    }
-
     /// `Q.READ`; the result is the reply's JSON.
     ///
     /// @param connection the number of the client's connection
-    /// @param isRetriedLonger whether the client repeats the read with a longer limit, so that its
-    ///   handler must not fail at this one
     public CompletableFuture<PositionedRead> read(
-            RemoteMessage message, long connection, boolean isRetriedLonger, Duration limit) {
-        EntityRequest.Caller caller =
-                new EntityRequest.Caller(
-                        WriteId.idOf(node.id(), connection),
-                        isRetriedLonger ? Integer.MAX_VALUE : 0);
+            RemoteMessage message, long connection, Duration limit) {
+        EntityRequest.Caller caller = new EntityRequest.Caller(WriteId.idOf(node.id(), connection));
         return guarded(() -> targetOf(message.type()).read(message, caller, limit));
     }
 
@@ -260,9 +244,6 @@ public final class RemoteData {
 
     private WriteId checked(WriteId id) {
         id.requireLife(logMicros.getAsLong());
-        if (id.number() != 0) {
-            requireProtocol2();
-        }
         return id;
     }
 

@@ -223,12 +223,8 @@ final class ServedCoordination implements RemoteCoordination {
         if (sequence.startsWith("\0")) {
             throw RemoteError.malformed("the name of a sequence must not begin with U+0000");
         }
-        int version = zero.view().version();
-        if (version == 0) {
+        if (zero.view().version() == 0) {
             throw new RemoteError(RemoteError.Code.TRYAGAIN, "this node is starting");
-        }
-        if (!ClusterFeature.CLIENT_SESSIONS.isIn(version)) {
-            throw errorOf(ClaimServer.unsupported(version));
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.quorate.node.remote;
 
 import dev.quorate.entity.wire.EntityRequest;
-import dev.quorate.node.Session;
 import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
@@ -88,13 +87,9 @@ public record WriteId(long high, long low, long number, long expiresAtMicros, St
         }
     }
 
-    /// The sender, for the lane that runs the write. The client of 0.2.0 uses ids without a series,
-    /// and gives its first attempt two seconds. Its deadline shows only in the expiry.
-    EntityRequest.Caller caller(long logMicros) {
-        boolean isOfOldClient = number == 0 && sender.indexOf(' ') >= 0;
-        long leftMillis = (expiresAtMicros - logMicros) / 1_000 - Session.GRACE.toMillis();
-        return new EntityRequest.Caller(
-                idOf(sender), isOfOldClient ? Math.clamp(leftMillis, 0, Integer.MAX_VALUE) : 0);
+    /// The sender, for the lane that runs the write.
+    EntityRequest.Caller caller() {
+        return new EntityRequest.Caller(idOf(sender));
     }
 
     /// The id of a sender among the callers of a lane; those of nodes are small.

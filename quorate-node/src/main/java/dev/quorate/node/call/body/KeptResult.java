@@ -8,7 +8,6 @@ import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.transaction.TransactionJob;
 import dev.quorate.session.SessionKey;
 import dev.quorate.transaction.SlotBytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.RequestId;
 import java.nio.charset.StandardCharsets;
@@ -56,16 +55,9 @@ public sealed interface KeptResult {
     ///
     /// @param scope the same key in another scope is another one
     /// @param kept null for the default time
-    /// @throws RejectedException before cluster version 6
     static KeptResult of(ClientNode node, String scope, String key, @Nullable Duration kept) {
         EntityRequest.Once once =
                 EntityRequest.Once.of(key, kept == null ? EntityRequest.Once.KEPT : kept);
-        if (!ClusterFeature.CLIENT_PROTOCOL_2.isIn(node.clusterVersion().getAsInt())) {
-            throw BodyScope.rejection(
-                    Outcome.Code.UNSUPPORTED,
-                    "idempotency keys of transactions need cluster version 6: see `quorate"
-                            + " upgrade`");
-        }
         int slot = KeySlot.of(key.getBytes(StandardCharsets.UTF_8));
         EntityHost host = node.entities();
         if (host == null) {

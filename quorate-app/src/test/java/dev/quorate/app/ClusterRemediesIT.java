@@ -200,7 +200,7 @@ class ClusterRemediesIT {
         HealthReport report =
                 new HealthReport(
                         node, "ready", 0, List.of(), List.of(), List.of(), List.of(), List.of(),
-                        facts, failures, null, conflicts, null);
+                        facts, failures, List.of(), conflicts, null);
         return new Remedy(
                 fleet.home(1),
                 ProblemRules.of(MetadataView.EMPTY, List.of(report), Instant.now())

@@ -157,7 +157,7 @@ public final class EntityClient {
         }
         int entities = deleteListed(host().keys(), type);
         int others = entities > 0 ? 0 : deleteOthers(type);
-        // callers of 0.3.0 stop at the first reply without entities
+        // callers may stop at the first reply without entities
         for (int round = 1; others > 0 && round < ROUNDS_MAX; round++) {
             others = deleteOthers(type);
         }
@@ -170,13 +170,6 @@ public final class EntityClient {
                                     Shards.DEFAULT_DEADLINE));
         }
         return new Deleted(entities, others);
-    }
-
-    /// Like [#deletePartOf].
-    ///
-    /// @return how many entities there were
-    public int deleteSome(String type) {
-        return deletePartOf(type).entities();
     }
 
     private int deleteOthers(String type) {

@@ -206,12 +206,6 @@ public final class AdminClient implements AutoCloseable {
         if (response.statusCode() != OK) {
             throw refused(response);
         }
-        if (endpoint.node() != null
-                && response.headers().firstValue(ForwardingService.ANSWERED_BY).isEmpty()) {
-            throw new Refused(
-                    "%s has an earlier build, which cannot ask node %d: name that node in --admin."
-                            .formatted(endpoint.url(), endpoint.node()));
-        }
         return response.body();
     }
 

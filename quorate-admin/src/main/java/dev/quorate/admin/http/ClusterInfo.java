@@ -54,7 +54,6 @@ public record ClusterInfo(
         nodes = List.copyOf(nodes);
         groups = List.copyOf(groups);
         subsystems = List.copyOf(subsystems);
-        // missing in the documents of older nodes
-        mismatches = mismatches == null ? List.of() : List.copyOf(mismatches);
+        mismatches = List.copyOf(mismatches);
     }
 }

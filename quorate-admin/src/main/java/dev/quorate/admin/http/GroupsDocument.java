@@ -19,22 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// The groups of data and the moves of vShards between them: the document at `/v1/groups`.
 ///
 /// @param preferredLeaders conditions on the nodes that should lead; null for none
-/// @param layout `compact` or `spread`; null from older releases
+/// @param layout `compact` or `spread`
 public record GroupsDocument(
-        List<Group> groups,
-        List<Move> moves,
-        @Nullable String preferredLeaders,
-        @Nullable String layout) {
-
-    /// Creates a document without a layout.
-    public GroupsDocument(List<Group> groups, List<Move> moves, @Nullable String preferredLeaders) {
-        this(groups, moves, preferredLeaders, null);
-    }
-
-    /// Creates a document without conditions on leaders.
-    public GroupsDocument(List<Group> groups, List<Move> moves) {
-        this(groups, moves, null);
-    }
+        List<Group> groups, List<Move> moves, @Nullable String preferredLeaders, String layout) {
 
     /// One group.
     ///

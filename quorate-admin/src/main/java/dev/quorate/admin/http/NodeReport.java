@@ -81,8 +81,7 @@ public record NodeReport(
     /// @param changing whether a membership change is in progress
     /// @param firstIndex first entry in the reporting node's log; 0 if it does not host the group
     /// @param lastIndex last entry in the reporting node's log
-    /// @param spare whether it stays empty until a compact cluster spreads; null from older
-    ///   releases
+    /// @param spare whether it stays empty until a compact cluster spreads
     public record Group(
             long id,
             @Nullable Long leader,
@@ -93,7 +92,7 @@ public record NodeReport(
             boolean changing,
             long firstIndex,
             long lastIndex,
-            @Nullable Boolean spare) {
+            boolean spare) {
 
         /// Creates a group that is in use.
         public Group(
@@ -116,7 +115,7 @@ public record NodeReport(
                     changing,
                     firstIndex,
                     lastIndex,
-                    null);
+                    /* spare= */ false);
         }
 
         public Group {

@@ -4,7 +4,6 @@ import dev.quorate.node.Membership;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// The nodes of a cluster: the document at `/v1/nodes`.
 ///
@@ -17,7 +16,7 @@ public record NodesDocument(long seenBy, List<Node> nodes) {
     /// @param reach state in the failure detector
     /// @param groups number of groups that have a replica on it or assigned to it
     /// @param leads number of groups that it leads
-    /// @param labels for the placement of replicas, such as `zone`; null from older versions
+    /// @param labels for the placement of replicas, such as `zone`
     public record Node(
             long id,
             String state,
@@ -28,7 +27,7 @@ public record NodesDocument(long seenBy, List<Node> nodes) {
             String admin,
             int groups,
             int leads,
-            @Nullable Map<String, String> labels) {}
+            Map<String, String> labels) {}
 
     public NodesDocument {
         nodes = List.copyOf(nodes);

@@ -33,12 +33,7 @@ public final class OutboxService implements HttpService {
             List<ListedItem> oldest,
             String paused,
             String unknown,
-            List<String> pausedClasses) {
-        /// A node of an earlier release names no classes.
-        public OutboxDocument {
-            pausedClasses = Objects.requireNonNullElse(pausedClasses, List.of());
-        }
-    }
+            List<String> pausedClasses) {}
 
     /// The items of one kind. A moving vShard may count twice.
     ///

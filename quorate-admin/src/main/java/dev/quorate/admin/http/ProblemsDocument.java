@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 /// @param nodesAsked number of nodes in the cluster
 /// @param nodes those that have answered, by id
 /// @param verifiedBackup time of the last backup that was read back intact, in ISO 8601; empty
-///   without one, and null from older releases
+///   without one
 public record ProblemsDocument(
         List<ListedProblem> problems,
         int nodesAsked,
         int nodesAnswered,
         List<AnsweringNode> nodes,
-        @Nullable String verifiedBackup) {
+        String verifiedBackup) {
     /// One problem.
     ///
     /// @param severity `critical` or `warning`
@@ -45,7 +45,7 @@ public record ProblemsDocument(
     /// @param diskFreeBytes -1 on such a node
     /// @param certificateEnds when the certificate of its links expires, in ISO 8601
     /// @param replicas number of groups that it hosts
-    /// @param resources null on such a node, and from older releases
+    /// @param resources null on such a node
     public record AnsweringNode(
             long id,
             String state,

@@ -22,8 +22,8 @@ record ServerRequest(
         Map<String, String> variables,
         HttpHeaders headers,
         String body) {
-    /// Nodes of earlier releases parse paths with these characters differently. A forwarded request
-    /// could then reach another route than the one whose role was checked.
+    /// A path with these characters could be parsed differently after it is forwarded, and so reach
+    /// another route than the one whose role was checked.
     private static final Pattern AMBIGUOUS = Pattern.compile("[%?#;\\p{Cc}]");
 
     /// @param target path and query, URL-encoded

@@ -4,7 +4,6 @@ import dev.quorate.admin.http.AdminRequests.UserDetails;
 import dev.quorate.admin.http.SecurityDocument.Done;
 import java.io.IOException;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The users of the admin interfaces over HTTP.
 public final class UsersService implements HttpService {
@@ -16,18 +15,11 @@ public final class UsersService implements HttpService {
 
     /// The document at `/v1/users`.
     ///
-    /// @param redisUsers the names of those that were added or changed; null from older releases
+    /// @param redisUsers the names of those that were added or changed
     /// @param unconfirmed the users whose revocation a recovery may have lost, as `admin:NAME` and
-    ///   `redis:NAME`; null from older releases
+    ///   `redis:NAME`
     public record UsersDocument(
-            List<AdminUsers.User> users,
-            @Nullable List<String> redisUsers,
-            @Nullable List<String> unconfirmed) {
-        /// A document with only the users of the admin interfaces.
-        public UsersDocument(List<AdminUsers.User> users) {
-            this(users, List.of(), List.of());
-        }
-    }
+            List<AdminUsers.User> users, List<String> redisUsers, List<String> unconfirmed) {}
 
     /// The Redis user `default` after its reset.
     ///

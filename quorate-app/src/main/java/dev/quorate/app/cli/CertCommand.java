@@ -155,12 +155,8 @@ public final class CertCommand {
             }
             if (named != null) {
                 Done done =
-                        options.first((client, endpoint) -> {
-                            // an earlier build would renew its own certificate; this read fails
-                            // there
-                            client.call(endpoint.to(named), AdminApi.SECURITY);
-                            return client.call(endpoint.to(named), AdminApi.CERTIFICATE_RENEW);
-                        });
+                        options.first((client, endpoint) ->
+                                client.call(endpoint.to(named), AdminApi.CERTIFICATE_RENEW));
                 options.print(List.of(done), done.done() + "\n");
                 return 0;
             }

@@ -4,11 +4,7 @@ import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.NodeReport;
 import dev.quorate.admin.http.ProblemsDocument;
 import dev.quorate.app.output.ClusterHealth;
-import dev.quorate.app.output.OlderNodeHealth;
-import dev.quorate.app.output.OlderNodeHealth.Answer;
-import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,31 +33,16 @@ public final class HealthCommand implements Callable<Integer> {
     public Integer call() {
         List<String> errors = new ArrayList<>();
 
-        List<Answer> ofOlder = new ArrayList<>();
         List<Map.Entry<NodeReport, ProblemsDocument>> lists = new ArrayList<>();
         options.all(
                 (client, node) -> {
                     NodeReport status = client.call(node, AdminApi.STATUS);
-                    try {
-                        lists.add(Map.entry(status, client.call(node, AdminApi.PROBLEMS)));
-                    } catch (IOException | IllegalArgumentException failure) {
-                        String metrics = client.text(node, AdminApi.METRICS);
-                        // only a node of an earlier release may lack the list
-                        if (metrics.contains("quorate_problems")) {
-                            throw failure;
-                        }
-                        ofOlder.add(
-                                new Answer(
-                                        status, client.call(node, AdminApi.CLUSTER_INFO), metrics));
-                    }
+                    lists.add(Map.entry(status, client.call(node, AdminApi.PROBLEMS)));
                     return status;
                 },
                 errors,
                 TIMEOUT);
-        ClusterHealth health =
-                ofOlder.isEmpty()
-                        ? ClusterHealth.EMPTY
-                        : OlderNodeHealth.of(ofOlder, List.of(), Instant.now());
+        ClusterHealth health = ClusterHealth.EMPTY;
         for (Map.Entry<NodeReport, ProblemsDocument> list : lists) {
             health = health.with(list.getKey(), list.getValue());
         }

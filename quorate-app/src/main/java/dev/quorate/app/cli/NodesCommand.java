@@ -69,7 +69,7 @@ public final class NodesCommand implements Callable<Integer> {
     }
 
     private static String labels(NodesDocument.Node node) {
-        Map<String, String> labels = node.labels() == null ? Map.of() : node.labels();
+        Map<String, String> labels = node.labels();
         return new TreeMap<>(labels)
                 .entrySet().stream().map(Map.Entry::toString).collect(Collectors.joining(","));
     }

@@ -132,7 +132,7 @@ public final class RestoreCommand implements Callable<Integer> {
                                             (client, node) -> client.call(node, AdminApi.OUTBOX))));
             options.errors().flush();
         } catch (CommandFailure _) {
-            // a node of an earlier release has no tasks
+            // only a note is lost, which `quorate outbox` shows too
         }
     }
 

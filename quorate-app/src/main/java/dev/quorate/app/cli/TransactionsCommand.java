@@ -41,8 +41,8 @@ public final class TransactionsCommand implements Callable<Integer> {
         return document.problems().isEmpty() && document.unanswered().isEmpty() ? 0 : PROBLEMS;
     }
 
-    /// The problems of transactions, for commands that report unreachable nodes themselves. None
-    /// from nodes of earlier releases, which lack the route.
+    /// The problems of transactions, for commands that report unreachable nodes themselves. Empty
+    /// if no node answers.
     static List<String> problems(List<AdminEndpoint> nodes, Duration timeout) {
         try (AdminClient client = new AdminClient(timeout)) {
             for (AdminEndpoint node : nodes) {

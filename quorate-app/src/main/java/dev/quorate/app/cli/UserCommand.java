@@ -14,7 +14,6 @@ import dev.quorate.metadata.RevivedUsers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -94,7 +93,7 @@ public final class UserCommand {
         public Integer call() {
             UsersService.UsersDocument all =
                     options.first((client, endpoint) -> client.call(endpoint, AdminApi.USERS));
-            List<String> unconfirmed = Objects.requireNonNullElse(all.unconfirmed(), List.of());
+            List<String> unconfirmed = all.unconfirmed();
             List<List<String>> rows = new ArrayList<>();
             rows.add(List.of("USER", "ROLE", "CREDENTIAL"));
             for (User user : all.users()) {
@@ -102,8 +101,7 @@ public final class UserCommand {
                         unconfirmed.contains(RevivedUsers.ADMIN + user.name()) ? UNCONFIRMED : "";
                 rows.add(List.of(user.name(), user.role().text(), user.credential() + mark));
             }
-            Set<String> redisUsers =
-                    new TreeSet<>(Objects.requireNonNullElse(all.redisUsers(), List.of()));
+            Set<String> redisUsers = new TreeSet<>(all.redisUsers());
             if (unconfirmed.contains(RevivedUsers.REDIS + "default")) {
                 redisUsers.add("default"); // it exists without stored rules, too
             }

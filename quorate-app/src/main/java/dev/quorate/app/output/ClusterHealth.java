@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -20,8 +19,8 @@ import java.util.stream.Stream;
 /// @param nodes the nodes that answered
 /// @param problems sentences; empty if all is well
 /// @param unchecked ids of nodes without a report: of these, only what others see is known
-/// @param details the problems with kind, severity, time and remedy; without those of older nodes
-///   and of addresses that do not answer
+/// @param details the problems with kind, severity, time and remedy; without those of addresses
+///   that do not answer
 /// @param verifiedBackup time of the last backup that was read back intact; empty without one
 public record ClusterHealth(
         List<AnsweringNode> nodes,
@@ -65,7 +64,7 @@ public record ClusterHealth(
                                 list.problems().stream()
                                         .filter(one -> !problems.contains(one.sentence())))
                         .toList(),
-                Objects.requireNonNullElse(list.verifiedBackup(), verifiedBackup));
+                list.verifiedBackup());
     }
 
     /// Adds problems that have only a sentence.
@@ -146,9 +145,7 @@ public record ClusterHealth(
         if (!unchecked.isEmpty()) {
             text.append("note: disks, certificates and builds of these nodes were not checked: ")
                     .append(unchecked)
-                    .append(
-                            ". They did not answer, or the cluster version is below 4 and --admin"
-                                    + " does not name them.\n");
+                    .append(". They did not answer.\n");
         }
         return text.toString();
     }

@@ -108,7 +108,7 @@ public final class StatusTable {
     }
 
     private static Stream<NodeReport.Group> inUse(NodeReport report) {
-        return report.groups().stream().filter(group -> !Objects.equals(group.spare(), true));
+        return report.groups().stream().filter(group -> !group.spare());
     }
 
     /// The line about the empty groups of a compact cluster; empty if there are none.

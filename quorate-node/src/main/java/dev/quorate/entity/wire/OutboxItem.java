@@ -3,7 +3,6 @@ package dev.quorate.entity.wire;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import java.util.Objects;
 
 /// A task, a queue of messages to one entity, or an item that is delayed or kept aside, as
 /// operators see it.
@@ -17,8 +16,7 @@ import java.util.Objects;
 /// @param retryMicros log time of the next attempt; [Long#MAX_VALUE] if it waits for an operator,
 ///   or in its queue
 /// @param error of the last attempt; empty for none
-/// @param target the type to which a message goes; empty for a task, or if an earlier release has
-///   listed it
+/// @param target the type to which a message goes; empty for a task
 public record OutboxItem(
         String type,
         String key,
@@ -35,11 +33,6 @@ public record OutboxItem(
 
     /// The kind of the tasks that wait behind another one of their queue.
     public static final String QUEUED = "queued";
-
-    /// Reports of earlier releases have no target.
-    public OutboxItem {
-        target = Objects.requireNonNullElse(target, "");
-    }
 
     /// Whether it is kept aside.
     public boolean isAside() {

@@ -22,10 +22,6 @@ public record OutboxReport(
     public static final OutboxReport NONE =
             new OutboxReport(List.of(), List.of(), 0, "", List.of());
 
-    /// Reports of earlier releases have no full outboxes.
-    public OutboxReport {
-        full = Objects.requireNonNullElse(full, List.of());
-    }
 
     private static final String FULL = "the outbox of entity ";
 

@@ -266,10 +266,10 @@ public final class BackupProblems {
 
     /// Nodes without an admin interface, which report no build, take no backups.
     private static boolean isMissing(BackupPlans.Schedule schedule, Evidence evidence) {
-        List<@Nullable String> missing =
+        List<String> missing =
                 evidence.reports().stream()
                         .filter(report -> !report.host().build().isEmpty())
-                        .<@Nullable String>map(report -> report.host().jobs().missingSchedule())
+                        .map(report -> report.host().jobs().missingSchedule())
                         .toList();
         return !missing.isEmpty()
                 && missing.stream().allMatch(schedule.since().toString()::equals)

@@ -241,7 +241,7 @@ final class GroupProblems {
     private static boolean isStuck(List<Hosted> replicas, NodeId node) {
         return replicas.stream()
                 .filter(one -> one.host().node() == node.value())
-                .map(one -> one.replica().knownProgress())
+                .map(one -> one.replica().progress())
                 .anyMatch(progress -> progress.diskHangs() || !progress.fetchFailure().isEmpty());
     }
 
@@ -249,7 +249,7 @@ final class GroupProblems {
         for (Hosted one : replicas) {
             NodeId node = one.host().id();
             long unapplied = one.host().millisOf(Symptoms.Kind.UNAPPLIED, id.value());
-            ReplicaProgress progress = one.replica().knownProgress();
+            ReplicaProgress progress = one.replica().progress();
             if (!one.replica().trouble().isEmpty()) {
                 add(
                         id,

@@ -37,7 +37,7 @@ final class HandlerProblems {
                 evidence.reports().stream()
                         .filter(report ->
                                 report.replicas().stream()
-                                        .anyMatch(one -> one.knownProgress().replaysHandlers()))
+                                        .anyMatch(one -> one.progress().replaysHandlers()))
                         .map(HealthReport::id)
                         .sorted()
                         .toList();

@@ -15,10 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param troubles of the node and its subsystems
 /// @param refusals vShards whose requests have been failing on this node
 /// @param waits transactions in the groups that it leads, which another group keeps from ending
-/// @param failures recent ones of the application's code; null from older releases
-/// @param relays null from older releases
-/// @param conflicts null from older releases
-/// @param handlers null from older releases, and without entities
+/// @param failures recent ones of the application's code
+/// @param handlers null without entities
 public record HealthReport(
         long node,
         String state,
@@ -29,9 +27,9 @@ public record HealthReport(
         List<Refusal> refusals,
         List<StuckTransactions.Wait> waits,
         HostFacts host,
-        @Nullable List<String> failures,
-        @Nullable List<RelayedPeer> relays,
-        @Nullable List<IdentityConflicts.Conflict> conflicts,
+        List<String> failures,
+        List<RelayedPeer> relays,
+        List<IdentityConflicts.Conflict> conflicts,
         @Nullable HandlerReport handlers) {
     /// A peer that the node reaches only through another node.
     ///
@@ -42,8 +40,7 @@ public record HealthReport(
     ///
     /// @param voters nodes, according to its log
     /// @param trouble why it has stopped; empty if it has not
-    /// @param outgoing the previous voters during a change of members; null from older releases
-    /// @param progress null from older releases
+    /// @param outgoing the previous voters during a change of members
     public record Replica(
             long group,
             boolean leads,
@@ -51,12 +48,8 @@ public record HealthReport(
             long lastIndex,
             long appliedIndex,
             String trouble,
-            @Nullable List<Long> outgoing,
-            @Nullable ReplicaProgress progress) {
-
-        ReplicaProgress knownProgress() {
-            return Objects.requireNonNullElse(progress, ReplicaProgress.CURRENT);
-        }
+            List<Long> outgoing,
+            ReplicaProgress progress) {
 
         /// The part of a status that matters here.
         public static Replica of(GroupStatus status) {

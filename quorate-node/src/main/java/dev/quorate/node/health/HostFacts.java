@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param diskFreeBytes -1 if it is not known
 /// @param stalledMillis how long writes to the store have waited in the current series of stalls
 /// @param security settings that should be equal on all nodes that have them; never a secret
-/// @param resources null without an admin interface, and from older releases
+/// @param resources null without an admin interface
 public record HostFacts(
         String build,
         long diskFreeBytes,
@@ -66,14 +66,14 @@ public record HostFacts(
     /// @param backupFailure why the last backup has failed; empty if it has not
     /// @param archiveProblem why the archive does not proceed; empty if it does
     /// @param missingSchedule the id of the schedule whose directory this node lacks; otherwise
-    ///   empty, and null from older releases
+    ///   empty
     public record Jobs(
             String backupFailure,
             boolean restores,
             boolean archives,
             long archiveLagSeconds,
             String archiveProblem,
-            @Nullable String missingSchedule) {
+            String missingSchedule) {
         /// The jobs of a node that has found no schedule missing.
         public Jobs(
                 String backupFailure,

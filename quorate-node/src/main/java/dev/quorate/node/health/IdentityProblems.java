@@ -3,7 +3,6 @@ package dev.quorate.node.health;
 import dev.quorate.enrolment.IdentityConflicts.Conflict;
 import dev.quorate.node.health.Problem.Kind;
 import java.util.List;
-import java.util.Objects;
 
 /// The problems of copied and emptied directories. Pure.
 final class IdentityProblems {
@@ -11,9 +10,7 @@ final class IdentityProblems {
 
     static List<Problem> of(Evidence evidence) {
         return evidence.reports().stream()
-                .flatMap(report ->
-                        Objects.requireNonNullElse(report.conflicts(), List.<Conflict>of())
-                                .stream())
+                .flatMap(report -> report.conflicts().stream())
                 .distinct()
                 .map(IdentityProblems::of)
                 .toList();

@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -152,8 +151,7 @@ final class NodeProblems {
     }
 
     private static void addRelays(Evidence evidence, HealthReport report, List<Problem> all) {
-        for (HealthReport.RelayedPeer one :
-                Objects.requireNonNullElse(report.relays(), List.<HealthReport.RelayedPeer>of())) {
+        for (HealthReport.RelayedPeer one : report.relays()) {
             if (one.millis() >= RELAYED_MILLIS) {
                 all.add(
                         Kind.LINK_DOWN
@@ -173,7 +171,7 @@ final class NodeProblems {
     }
 
     private static void addFailures(HealthReport report, List<Problem> all) {
-        for (String failure : Objects.requireNonNullElse(report.failures(), List.<String>of())) {
+        for (String failure : report.failures()) {
             all.add(
                     failure.startsWith(DamagedData.PREFIX)
                             ? damage(report.id(), failure)

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -27,7 +26,7 @@ final class Probes {
     private Probes() {}
 
     static boolean diskHangs(List<HealthReport.Replica> replicas) {
-        return replicas.stream().anyMatch(replica -> replica.knownProgress().diskHangs());
+        return replicas.stream().anyMatch(replica -> replica.progress().diskHangs());
     }
 
     /// Why the process should be restarted.
@@ -46,7 +45,7 @@ final class Probes {
         List<GroupId> behind = new ArrayList<>();
         for (HealthReport.Replica replica : replicas) {
             ClusterView.Group group = view.group(new GroupId(replica.group()));
-            if (!replica.knownProgress().hasCaughtUp()
+            if (!replica.progress().hasCaughtUp()
                     && replica.trouble().isEmpty()
                     && replica.voters().contains(view.self().value())
                     && group != null
@@ -155,7 +154,7 @@ final class Probes {
                 if (report.node() != node.value()
                         && !ENDING.contains(report.state())
                         && replica.trouble().isEmpty()
-                        && replica.knownProgress().isCurrent()) {
+                        && replica.progress().isCurrent()) {
                     current.computeIfAbsent(replica.group(), _ -> new TreeSet<>())
                             .add(report.node());
                 }
@@ -227,8 +226,7 @@ final class Probes {
         HealthReport.Replica leader = leaders.get(group.id().value());
         return leader == null
                 ? List.of(nodesOf(group.voters()), nodesOf(group.configuration().outgoing()))
-                : List.of(
-                        leader.voters(), Objects.requireNonNullElse(leader.outgoing(), List.of()));
+                : List.of(leader.voters(), leader.outgoing());
     }
 
     private static List<Long> nodesOf(List<Member> members) {

@@ -3,6 +3,7 @@ package dev.quorate.node.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.ReplicaProgress;
 import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.BackupPlans;
@@ -85,9 +86,9 @@ class ProblemRulesTest {
                             security,
                             jobs,
                             /* resources= */ null),
-                    /* failures= */ null,
+                    /* failures= */ List.of(),
                     relays,
-                    /* conflicts= */ null,
+                    /* conflicts= */ List.of(),
                     /* handlers= */ null);
         }
     }
@@ -180,7 +181,14 @@ class ProblemRulesTest {
     void nobodyIsToldToStartNodesThatRun() {
         HealthReport.Replica stopped =
                 new HealthReport.Replica(
-                        1, false, List.of(1L, 2L, 3L), 5, 4, "an unknown command", null, null);
+                        1,
+                        false,
+                        List.of(1L, 2L, 3L),
+                        5,
+                        4,
+                        "an unknown command",
+                        List.of(),
+                        ReplicaProgress.CURRENT);
         nodes.forEach(node -> node.replicas = List.of(stopped));
         first.sees(Symptoms.Kind.STOPPED, 1, 60);
 
@@ -193,7 +201,14 @@ class ProblemRulesTest {
     private void hostOnlyGroupZero(long index) {
         HealthReport.Replica replica =
                 new HealthReport.Replica(
-                        0, false, List.of(1L, 2L, 3L), index, index, "", null, null);
+                        0,
+                        false,
+                        List.of(1L, 2L, 3L),
+                        index,
+                        index,
+                        "",
+                        List.of(),
+                        ReplicaProgress.CURRENT);
         nodes.forEach(node -> node.replicas = List.of(replica));
     }
 
@@ -259,7 +274,14 @@ class ProblemRulesTest {
         second.replicas =
                 List.of(
                         new HealthReport.Replica(
-                                1, true, List.of(1L, 2L, 3L), 9, 5, "", null, null));
+                                1,
+                                true,
+                                List.of(1L, 2L, 3L),
+                                9,
+                                5,
+                                "",
+                                List.of(),
+                                ReplicaProgress.CURRENT));
         second.sees(Symptoms.Kind.UNAPPLIED, 1, 11);
         assertThat(only(Kind.VSHARDS_UNSERVED).sentence())
                 .contains("the leader on n2 applies no entries");
@@ -452,7 +474,14 @@ class ProblemRulesTest {
         first.replicas =
                 List.of(
                         new HealthReport.Replica(
-                                0, false, List.of(1L, 2L, 3L), 9, 0, "", null, null));
+                                0,
+                                false,
+                                List.of(1L, 2L, 3L),
+                                9,
+                                0,
+                                "",
+                                List.of(),
+                                ReplicaProgress.CURRENT));
 
         assertThat(only(Kind.VSHARDS_UNSERVED).sentence()).contains("n2, n3");
         assertThat(only(Kind.VSHARDS_UNSERVED).remedy()).contains("`quorate recover`");

@@ -14,7 +14,10 @@ import java.util.List;
 ///
 /// @param retries requests that were sent because others had not served their vShards
 /// @param hedges requests that were sent because others were slow
-public record Receipt(List<Part> parts, int retries, int hedges) {
+/// @param scans how the query has read tables of entities
+/// @param tookLocks whether writers had to wait while the views of a job were opened at one moment
+public record Receipt(
+        List<Part> parts, int retries, int hedges, List<TableScan> scans, boolean tookLocks) {
     /// Demands nothing.
     public static final Receipt NONE = new Receipt(List.of(), 0, 0);
 
@@ -32,12 +35,13 @@ public record Receipt(List<Part> parts, int retries, int hedges) {
             long nanos) {}
 
     public Receipt {
-        parts = parts instanceof ReceiptParts ? parts : List.copyOf(parts);
+        parts = List.copyOf(parts);
+        scans = List.copyOf(scans);
     }
 
-    /// How the query has read tables of entities. [#encode] leaves it out.
-    public List<TableScan> scans() {
-        return parts instanceof ReceiptParts known ? known.scans : List.of();
+    /// The receipt of a query that has scanned no table of entities, and has taken no locks.
+    public Receipt(List<Part> parts, int retries, int hedges) {
+        this(parts, retries, hedges, List.of(), /* tookLocks= */ false);
     }
 
     /// Whether the query has read tables of entities, and has scanned none of them completely.
@@ -45,16 +49,11 @@ public record Receipt(List<Part> parts, int retries, int hedges) {
         return !scans().isEmpty() && scans().stream().noneMatch(one -> one.index().isEmpty());
     }
 
-    /// Whether writers had to wait while the views of a job were opened at one moment.
-    public boolean tookLocks() {
-        return parts instanceof ReceiptParts known && known.tookLocks;
-    }
-
     /// The same receipt with what is known about its query.
     ///
     /// @hidden
     public Receipt with(List<TableScan> scans, boolean tookLocks) {
-        return new Receipt(new ReceiptParts(parts, scans, tookLocks), retries, hedges);
+        return new Receipt(parts, retries, hedges, scans, tookLocks);
     }
 
     /// The vShards that were read.
@@ -71,7 +70,7 @@ public record Receipt(List<Part> parts, int retries, int hedges) {
                 .orElse(0);
     }
 
-    /// Encodes the receipt, for another process.
+    /// Encodes the receipt, for another process, without [#scans] and [#tookLocks].
     public Bytes encode() {
         BytesWriter out = new BytesWriter().i32(retries).i32(hedges).i32(parts.size());
         for (Part part : parts) {

@@ -9,20 +9,8 @@ import org.jspecify.annotations.Nullable;
 public final class FeedBytes {
     private final byte[] content;
 
-    /// See [FeedChange.Element#key].
-    final @Nullable String json;
-
     private FeedBytes(byte[] content) {
-        this(content, null);
-    }
-
-    private FeedBytes(byte[] content, @Nullable String json) {
         this.content = content;
-        this.json = json;
-    }
-
-    FeedBytes withJson(String other) {
-        return new FeedBytes(content, other);
     }
 
     /// Copies bytes.

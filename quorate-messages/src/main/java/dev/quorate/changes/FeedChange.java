@@ -62,22 +62,22 @@ public record FeedChange(
     /// | `entity` | the key in its stored form; see [#key] | JSON |
     ///
     /// @param values none if it was removed
-    public record Element(FeedBytes name, List<FeedBytes> values) {
+    /// @param key of an entity's element as JSON, such as `7` or `{"day":"2026-01-05","number":7}`;
+    ///   null for the elements of Redis keys
+    public record Element(FeedBytes name, List<FeedBytes> values, @Nullable String key) {
         /// Copies the list.
         public Element {
             values = List.copyOf(values);
         }
 
-        /// The key of an entity's element as JSON, such as `7` or
-        /// `{"day":"2026-01-05","number":7}`. Null for the elements of Redis keys, and before
-        /// cluster version 6.
-        public @Nullable String key() {
-            return name.json;
+        /// An element without a [#key].
+        public Element(FeedBytes name, List<FeedBytes> values) {
+            this(name, values, /* key= */ null);
         }
 
         /// The same element with its [#key].
         public Element withKey(String json) {
-            return new Element(name.withJson(json), values);
+            return new Element(name, values, json);
         }
     }
 }

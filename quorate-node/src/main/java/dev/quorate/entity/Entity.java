@@ -68,7 +68,9 @@ public final class Entity<S> {
                         Map.of(),
                         null,
                         value.codec().version(),
-                        null));
+                        null,
+                        Map.of(),
+                        EntityType.Changes.NONE));
     }
 
     /// Gives each entity a sorted collection.

@@ -24,43 +24,16 @@ public final class EntityFormats {
 
     private final JsonFormats json;
 
-    // parts of the type, whose released record cannot get further components
-    private final EntityType.Changes changes;
-    private final Map<Class<?>, RefusalHandler<Object, Object>> refusals;
-
     private final Map<Class<?>, StoredType> lenient = new ConcurrentHashMap<>();
 
     /// Creates the formats with further modules of Jackson.
     public EntityFormats(List<Module> modules) {
-        this(new JsonFormats(modules), EntityType.Changes.NONE, Map.of());
-    }
-
-    private EntityFormats(
-            JsonFormats json,
-            EntityType.Changes changes,
-            Map<Class<?>, RefusalHandler<Object, Object>> refusals) {
-        this.refusals = refusals;
-        this.json = json;
-        this.changes = changes;
+        json = new JsonFormats(modules);
     }
 
     /// Whether they have no further modules of Jackson.
     public boolean isStandard() {
         return !json.hasModules();
-    }
-
-    /// How the formats differ on purpose from those of earlier programs.
-    EntityType.Changes changes() {
-        return changes;
-    }
-
-    Map<Class<?>, RefusalHandler<Object, Object>> refusals() {
-        return refusals;
-    }
-
-    EntityFormats with(
-            EntityType.Changes next, Map<Class<?>, RefusalHandler<Object, Object>> handlers) {
-        return new EntityFormats(json, next, handlers);
     }
 
     /// For what a program must understand completely, because it may write it back.

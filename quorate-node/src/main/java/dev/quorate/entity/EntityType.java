@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// @param handlers by the names of their messages
 /// @param version the highest [dev.quorate.service.Since] of all its types
 /// @param adapted the service of a [ServiceAdapter]
+/// @param refusals by the class of the message or task that was refused, in the order of their
+///   declaration
+/// @param changes what this program changes on purpose
 /// @hidden
 public record EntityType(
         String name,
@@ -29,7 +32,9 @@ public record EntityType(
         Map<String, Handler> handlers,
         @Nullable Consumer<EntityHandle<Object>> timer,
         int version,
-        @Nullable Service<?, ?, ?> adapted) {
+        @Nullable Service<?, ?, ?> adapted,
+        Map<Class<?>, RefusalHandler<Object, Object>> refusals,
+        Changes changes) {
 
     /// Differences from earlier programs that the check of the shape accepts.
     ///
@@ -95,7 +100,9 @@ public record EntityType(
                 handlers,
                 timer,
                 Math.max(version, added.values().codec().version()),
-                adapted);
+                adapted,
+                refusals,
+                changes);
     }
 
     EntityType with(Handler added) {
@@ -110,7 +117,9 @@ public record EntityType(
                 plus(handlers, added.name(), added),
                 timer,
                 Math.max(version, needed),
-                adapted);
+                adapted,
+                refusals,
+                changes);
     }
 
     EntityType withTimer(Consumer<EntityHandle<Object>> handler) {
@@ -118,7 +127,17 @@ public record EntityType(
             throw new IllegalArgumentException(this + " has a handler for its timer already");
         }
         return new EntityType(
-                name, formats, value, initial, collections, handlers, handler, version, adapted);
+                name,
+                formats,
+                value,
+                initial,
+                collections,
+                handlers,
+                handler,
+                version,
+                adapted,
+                refusals,
+                changes);
     }
 
     EntityType withAlias(Class<?> message, String alias) {
@@ -145,39 +164,53 @@ public record EntityType(
                 plus(others, alias, renamed),
                 timer,
                 version,
-                adapted);
+                adapted,
+                refusals,
+                changes);
     }
 
     EntityType withRefusal(Class<?> sent, RefusalHandler<Object, Object> handler) {
-        Map<Class<?>, RefusalHandler<Object, Object>> all = new LinkedHashMap<>(formats.refusals());
+        Map<Class<?>, RefusalHandler<Object, Object>> all = new LinkedHashMap<>(refusals);
         if (all.put(sent, handler) != null) {
             throw new IllegalArgumentException(
                     this + " handles the refusal of " + sent.getSimpleName() + " already");
         }
-        return with(formats.with(changes(), all));
+        return new EntityType(
+                name,
+                formats,
+                value,
+                initial,
+                collections,
+                handlers,
+                timer,
+                version,
+                adapted,
+                Collections.unmodifiableMap(all),
+                changes);
     }
 
     /// The first handler for the refusal of a message or task; null for none.
     public @Nullable RefusalHandler<Object, Object> refusalHandlerOf(Object sent) {
-        return formats.refusals().entrySet().stream()
+        return refusals.entrySet().stream()
                 .filter(one -> one.getKey().isInstance(sent))
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse(null);
     }
 
-    /// What this program changes on purpose.
-    public Changes changes() {
-        return formats.changes();
-    }
-
     EntityType with(Changes next) {
-        return with(formats.with(next, formats.refusals()));
-    }
-
-    private EntityType with(EntityFormats next) {
         return new EntityType(
-                name, next, value, initial, collections, handlers, timer, version, adapted);
+                name,
+                formats,
+                value,
+                initial,
+                collections,
+                handlers,
+                timer,
+                version,
+                adapted,
+                refusals,
+                next);
     }
 
     private <T> Map<String, T> plus(Map<String, T> known, String key, T added) {

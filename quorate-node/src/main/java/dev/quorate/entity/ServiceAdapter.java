@@ -99,7 +99,9 @@ public final class ServiceAdapter<C, Q extends @Nullable Object, A extends @Null
                         Map.of(),
                         this::wake,
                         service.version(),
-                        service);
+                        service,
+                        Map.of(),
+                        EntityType.Changes.NONE);
         entity =
                 new Entity<>(
                         type.with(

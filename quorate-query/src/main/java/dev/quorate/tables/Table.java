@@ -24,14 +24,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param columns begin with [Column#KEY], except in the tables that a query passes to an engine
 /// @param placement the text of its [KeyLayout], such as the column of [#placedBy]; empty for none
-public record Table(String name, List<Column> columns, String placement) {
+/// @param source null unless this is a table of entities, on the node that has declared it. Tables
+///   are equal without regard to it
+public record Table(
+        String name, List<Column> columns, String placement, @Nullable EntitySource source) {
     private static final int NAME_LENGTH_MAX = 100;
 
     /// The columns of a row are one value in Lucene.
     private static final int DECLARATION_BYTES_MAX = 32_000;
 
     public Table {
-        columns = columns instanceof EntityColumns ? columns : List.copyOf(columns);
+        columns = List.copyOf(columns);
+    }
+
+    /// A table that stores its own rows.
+    public Table(String name, List<Column> columns, String placement) {
+        this(name, columns, placement, /* source= */ null);
     }
 
     /// Declares a table.
@@ -63,14 +71,7 @@ public record Table(String name, List<Column> columns, String placement) {
     ///
     /// @hidden
     public Table from(EntitySource source) {
-        return new Table(name, new EntityColumns(columns, source), placement);
-    }
-
-    /// Null unless this is a table of entities, on the node that has declared it.
-    ///
-    /// @hidden
-    public @Nullable EntitySource source() {
-        return columns instanceof EntityColumns known ? known.source : null;
+        return new Table(name, columns, placement, source);
     }
 
     /// Refuses a query of columns that some node of the cluster cannot read.
@@ -146,12 +147,12 @@ public record Table(String name, List<Column> columns, String placement) {
                     column,
                     "rows are placed by integers or strings");
         }
-        return new Table(name, columns, column);
+        return new Table(name, columns, column, source);
     }
 
     /// The same table with a rule for its keys.
     public Table withLayout(KeyLayout layout) {
-        return new Table(name, columns, layout.text());
+        return new Table(name, columns, layout.text(), source);
     }
 
     /// The rule for its keys.
@@ -166,9 +167,7 @@ public record Table(String name, List<Column> columns, String placement) {
 
     /// The same table with only these columns, in this order.
     public Table only(Collection<String> names) {
-        Table part = new Table(name, names.stream().map(this::column).toList(), placement);
-        EntitySource source = source();
-        return source == null ? part : part.from(source);
+        return new Table(name, names.stream().map(this::column).toList(), placement, source);
     }
 
     /// A row to write.
@@ -232,5 +231,18 @@ public record Table(String name, List<Column> columns, String placement) {
                         .map(Column::describe)
                         .collect(Collectors.joining(", ", name + "(", ")"))
                 + (placement.isEmpty() ? "" : " placed by " + placement);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Table table
+                && name.equals(table.name)
+                && columns.equals(table.columns)
+                && placement.equals(table.placement);
+    }
+
+    @Override
+    public int hashCode() {
+        return (name.hashCode() * 31 + columns.hashCode()) * 31 + placement.hashCode();
     }
 }

@@ -57,7 +57,7 @@ final class RecordFallback {
         return kept.equals(scan.table().columns())
                 ? null
                 : new RecordFallback(
-                        source, plan, new Table(scan.table().name(), asked, "").from(source));
+                        source, plan, new Table(scan.table().name(), asked, "", source));
     }
 
     private PlanNode narrowed(PlanNode step) {

@@ -64,6 +64,7 @@ final class ApiSurface {
     /// Public only for Quorate's other packages, and `@hidden` in Javadoc.
     private static final Set<String> HIDDEN =
             Set.of(
+                    "api.CauseWords",
                     "entity.EntityFormats",
                     "entity.EntityType",
                     "entity.HandlerCode",

@@ -1,6 +1,6 @@
 package dev.quorate.api;
 
-import dev.quorate.types.MarkedCause;
+import java.util.Arrays;
 
 /// Whether a cluster serves clients, and if not, why.
 public enum ClusterRole {
@@ -13,9 +13,20 @@ public enum ClusterRole {
 
     /// The role that is the cause of a rejection; [#ACTIVE] for any other cause.
     public static ClusterRole causing(Outcome.Rejected rejection) {
-        if (MarkedCause.STANDBY.isIn(rejection.sentence())) {
-            return STANDBY;
-        }
-        return MarkedCause.HANDED_OVER.isIn(rejection.sentence()) ? HANDED_OVER : ACTIVE;
+        return Arrays.stream(values())
+                .filter(role -> role.cause() == rejection.cause())
+                .findFirst()
+                .orElse(ACTIVE);
+    }
+
+    /// The cause with which a cluster in this role rejects calls.
+    ///
+    /// @hidden
+    public Outcome.Cause cause() {
+        return switch (this) {
+            case ACTIVE -> Outcome.Cause.OTHER;
+            case STANDBY -> Outcome.Cause.STANDBY;
+            case HANDED_OVER -> Outcome.Cause.HANDED_OVER;
+        };
     }
 }

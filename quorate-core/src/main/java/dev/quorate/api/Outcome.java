@@ -24,8 +24,14 @@ public sealed interface Outcome {
     ///
     /// @param leader the node to ask instead, when `retry` is [Retry#REDIRECT]
     /// @param sentence what failed, where, and what to do about it
-    public record Rejected(Code code, Retry retry, @Nullable NodeId leader, String sentence)
-            implements Outcome {}
+    public record Rejected(
+            Code code, Retry retry, @Nullable NodeId leader, String sentence, Cause cause)
+            implements Outcome {
+        /// A rejection with the cause [Cause#OTHER].
+        public Rejected(Code code, Retry retry, @Nullable NodeId leader, String sentence) {
+            this(code, retry, leader, sentence, Cause.OTHER);
+        }
+    }
 
     /// The request may have been applied, or may still be applied later.
     ///
@@ -74,6 +80,55 @@ public sealed interface Outcome {
         QUERY_FAILED,
         /// Another change of the same kind is under way.
         CHANGE_UNDER_WAY,
+    }
+
+    /// What has led to a rejection, where a program may react to more than its [Code]. Later
+    /// versions may add constants.
+    public enum Cause {
+        /// None of the others.
+        OTHER,
+
+        /// The answering node reaches no majority of the group.
+        NO_QUORUM,
+
+        /// The cluster is a standby.
+        STANDBY,
+
+        /// The cluster is closed in favor of its standby.
+        HANDED_OVER,
+
+        /// An idempotency key or a request id has the result of another request.
+        KEY_REUSED,
+
+        /// The result of a query does not fit one message.
+        RESULT_TOO_LARGE,
+
+        /// The quota of sequences is used up.
+        SEQUENCES_FULL,
+
+        /// The outbox of one entity is full.
+        OUTBOX_FULL,
+
+        /// A client's session, or a timed lock, has ended for good.
+        CLAIM_ENDED,
+
+        /// The claim does not exist, and never will.
+        CLAIM_RELEASED,
+
+        /// The session or timed lock belongs to another user.
+        CLAIM_NOPERM,
+
+        /// The number belongs to a claim on another name.
+        CLAIM_NUMBER_IN_USE,
+
+        /// A quota of sessions, claims or timed locks is used up.
+        CLAIM_LIMIT,
+
+        /// Another holder has the timed lock, or the lock that was tried.
+        CLAIM_HELD,
+
+        /// The claim was under way for too long.
+        CLAIM_LATE,
     }
 
     /// Whether and when the client may send the request again.

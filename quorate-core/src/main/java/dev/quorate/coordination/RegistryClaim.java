@@ -1,6 +1,6 @@
 package dev.quorate.coordination;
 
-import dev.quorate.metadata.ClaimRefusal;
+import dev.quorate.api.Outcome;
 import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.Leftovers;
@@ -96,7 +96,7 @@ final class RegistryClaim {
     boolean isMissed() {
         return put != null
                 && put.isRefused()
-                && ClaimRefusal.in(put.refusal().outcome().sentence()) == ClaimRefusal.HELD;
+                && put.refusal().outcome().cause() == Outcome.Cause.CLAIM_HELD;
     }
 
     /// Whether the claim depends on the present session.

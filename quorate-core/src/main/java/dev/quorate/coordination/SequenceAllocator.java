@@ -30,10 +30,13 @@ final class SequenceAllocator {
 
     private static final CallResult.Refused FULL =
             new CallResult.Refused(
-                    Outcome.Code.REFUSED,
-                    Outcome.Retry.LATER,
-                    "the registry is full: there is no room for this sequence. "
-                            + MetadataQuota.SEQUENCES.remedy());
+                    new Outcome.Rejected(
+                            Outcome.Code.REFUSED,
+                            Outcome.Retry.LATER,
+                            /* leader= */ null,
+                            "the registry is full: there is no room for this sequence. "
+                                    + MetadataQuota.SEQUENCES.remedy(),
+                            Outcome.Cause.SEQUENCES_FULL));
 
     /// Numbers that this node has taken and not given out.
     static final class Block {

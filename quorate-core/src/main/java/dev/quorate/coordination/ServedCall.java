@@ -1,5 +1,7 @@
 package dev.quorate.coordination;
 
+import dev.quorate.api.CauseWords;
+import dev.quorate.api.Outcome;
 import dev.quorate.metadata.ClaimRefusal;
 import dev.quorate.metadata.ClaimSession;
 import dev.quorate.metadata.ClientClaim;
@@ -81,24 +83,25 @@ public final class ServedCall {
 
     /// Replies with the failure of a proposal that has ended without becoming visible.
     void fail(RetriedProposal ended) {
-        String sentence = ended.refusal().outcome().sentence();
-        ClaimRefusal cause = ended.isRefused() ? ClaimRefusal.in(sentence) : null;
+        Outcome.Rejected rejected = ended.refusal().outcome();
+        ClaimRefusal cause = ended.isRefused() ? ClaimRefusal.of(rejected) : null;
         // these causes hold for every other copy, too
         boolean isFinal =
                 cause == ClaimRefusal.ENDED
                         || cause == ClaimRefusal.RELEASED
                         || cause == ClaimRefusal.NOPERM;
         if (cause != null && (isFinal || !ended.isInDoubt())) {
-            finish(new ClaimReply.Refused(cause, cause.detail(sentence)));
+            finish(new ClaimReply.Refused(cause, CauseWords.claimDetail(rejected)));
         } else {
             mayHaveEffect = ended.mayBeApplied();
-            fail(mayHaveEffect ? PendingCall.NO_REPLY : sentence);
+            fail(mayHaveEffect ? PendingCall.NO_REPLY : rejected.sentence());
         }
     }
 
-    void refuse(MetadataOutcome.Rejected rejected) {
-        ClaimRefusal cause = Objects.requireNonNull(ClaimRefusal.in(rejected.sentence()));
-        finish(new ClaimReply.Refused(cause, cause.detail(rejected.sentence())));
+    void refuse(MetadataOutcome.Rejected decision) {
+        Outcome.Rejected rejected = decision.outcome();
+        ClaimRefusal cause = Objects.requireNonNull(ClaimRefusal.of(rejected));
+        finish(new ClaimReply.Refused(cause, CauseWords.claimDetail(rejected)));
     }
 
     /// Refuses the call if a view proves that its user cannot use a session. A view that lags

@@ -22,8 +22,9 @@ interface GroupDirectory {
     /// Whether the group was merged into another one.
     boolean wasRemoved(GroupId group);
 
-    /// An error message about a group, with its missing voters if it has lost its quorum.
-    String explain(String sentence, GroupId group);
+    /// The missing voters of a group that has lost its quorum, for an error message; otherwise
+    /// empty.
+    String lostQuorum(GroupId group);
 
     /// Whether this node has a route to another one, direct or relayed.
     boolean reaches(NodeId node);

@@ -57,8 +57,8 @@ final class LaneResults implements Results {
                         /* leader= */ null,
                         "its effect is stale");
             }
-            case EntryResult.Refused(Code code, String sentence) ->
-                    new Outcome.Rejected(code, Retry.NEVER, /* leader= */ null, sentence);
+            case EntryResult.Refused(Code code, String sentence, var cause) ->
+                    new Outcome.Rejected(code, Retry.NEVER, /* leader= */ null, sentence, cause);
         };
     }
 

@@ -1,7 +1,7 @@
 package dev.quorate.core;
 
+import dev.quorate.api.CauseWords;
 import dev.quorate.types.GroupId;
-import dev.quorate.types.MarkedCause;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import java.time.Instant;
@@ -37,8 +37,8 @@ public final class LinkOutages {
         return node.equals(self) || linked.contains(node);
     }
 
-    /// Adds the missing voters to an error message, if this node reaches no majority of them.
-    String explain(String sentence, GroupId group, List<Member> voters) {
+    /// Names the missing voters if this node reaches no majority of them; otherwise empty.
+    String lostQuorum(GroupId group, List<Member> voters) {
         List<NodeId> missing =
                 voters.stream()
                         .map(Member::node)
@@ -46,8 +46,8 @@ public final class LinkOutages {
                         .sorted()
                         .toList();
         int tolerated = (voters.size() - 1) / 2;
-        if (missing.size() <= tolerated || MarkedCause.NO_QUORUM.isIn(sentence)) {
-            return sentence;
+        if (missing.size() <= tolerated) {
+            return "";
         }
         long micros =
                 missing.stream()
@@ -55,10 +55,8 @@ public final class LinkOutages {
                         .sorted()
                         .toList()
                         .get(tolerated);
-        return sentence
-                + "; "
-                + group
-                + MarkedCause.NO_QUORUM.marker()
+        return group
+                + CauseWords.NO_QUORUM
                 + self
                 + " cannot reach "
                 + String.join(", ", missing.stream().map(NodeId::toString).toList())

@@ -1,7 +1,6 @@
 package dev.quorate.core;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.api.Outcome.Code;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.CacheApplier;
 import dev.quorate.metadata.CommittedEntry;
@@ -332,8 +331,8 @@ final class MetadataGroup implements Applier, MetadataListener {
 
     private Outcome outcome(Entry entry) {
         MetadataOutcome decision = decisions.get(entry.index());
-        return decision instanceof MetadataOutcome.Rejected(var code, String sentence)
-                ? new Outcome.Rejected(Code.REFUSED, code.retry(), /* leader= */ null, sentence)
+        return decision instanceof MetadataOutcome.Rejected rejected
+                ? rejected.outcome()
                 : new Outcome.Applied(
                         GroupId.METADATA,
                         entry.position(),

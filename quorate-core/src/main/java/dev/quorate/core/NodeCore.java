@@ -623,14 +623,14 @@ public final class NodeCore {
         }
 
         @Override
-        public String explain(String sentence, GroupId group) {
+        public String lostQuorum(GroupId group) {
             GroupReplica here = hosted(group);
             GroupInfo info = view().routing().group(group);
             List<Member> voters =
                     here != null
                             ? here.raft().configuration().voters()
                             : info != null ? info.voters() : List.of();
-            return outages.explain(sentence, group, voters);
+            return outages.lostQuorum(group, voters);
         }
 
         @Override

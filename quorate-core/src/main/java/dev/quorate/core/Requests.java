@@ -272,8 +272,7 @@ final class Requests {
                         || (request.reach() == Reach.NEAREST
                                 && group.isCurrent()
                                 && !group.raft().isSlow()))
-                && group.leader() != null
-                ;
+                && group.leader() != null;
     }
 
     private void routeElsewhere(Request request) {
@@ -468,14 +467,20 @@ final class Requests {
     /// Answers with a redirect to the leader, because this node cannot forward the request.
     void redirect(Request request) {
         NodeId leader = leaderOf(request.group());
-        refuse(
-                request,
-                leader == null ? Code.NO_LEADER : Code.NOT_LEADER,
-                leader == null ? Retry.LATER : Retry.REDIRECT,
-                leader,
-                leader == null
-                        ? explained(request, "no leader is known for " + request.group())
-                        : leader + " leads " + request.group());
+        if (leader == null) {
+            unserved(
+                    request,
+                    Code.NO_LEADER,
+                    Retry.LATER,
+                    "no leader is known for " + request.group());
+        } else {
+            refuse(
+                    request,
+                    Code.NOT_LEADER,
+                    Retry.REDIRECT,
+                    leader,
+                    leader + " leads " + request.group());
+        }
     }
 
     private @Nullable NodeId leaderOf(GroupId id) {
@@ -560,7 +565,14 @@ final class Requests {
                 if (!late && request.awaitsMachine(directory.hosted(request.group()))) {
                     request.parked(now); // this is no wait for a leader
                 } else if (late || now - request.parkedSinceNanos() >= limits.leaderWaitNanos()) {
-                    refuse(request, Code.NO_LEADER, Retry.LATER, null, parkedReason(request));
+                    unserved(
+                            request,
+                            Code.NO_LEADER,
+                            Retry.LATER,
+                            request.whyParked(
+                                    leaderOf(request.group()),
+                                    directory.hosted(request.group()),
+                                    turn));
                 }
             }
             case GATED -> {
@@ -577,26 +589,19 @@ final class Requests {
             }
             case EVALUATING -> {
                 if (now + forwardMarginNanos(request) - request.deadlineNanos() >= 0) {
-                    refuse(
+                    unserved(
                             request,
                             Code.TIMEOUT,
                             Retry.LATER,
-                            null,
-                            explained(
-                                    request,
-                                    "the leader of "
-                                            + request.group()
-                                            + " has not run the message in time"));
+                            "the leader of "
+                                    + request.group()
+                                    + " has not run the message in time");
                 }
             }
             case READING, SETTLED -> {
                 if (late) {
-                    refuse(
-                            request,
-                            Code.TIMEOUT,
-                            Retry.NOW,
-                            null,
-                            explained(request, "the read was not confirmed in time"));
+                    unserved(
+                            request, Code.TIMEOUT, Retry.NOW, "the read was not confirmed in time");
                 }
             }
             case FORWARDED, PROPOSED -> {
@@ -623,15 +628,15 @@ final class Requests {
         return request.origin() == null ? 0 : 3 * SWEEP_NANOS;
     }
 
-    private String parkedReason(Request request) {
-        return explained(
-                request,
-                request.whyParked(
-                        leaderOf(request.group()), directory.hosted(request.group()), turn));
+    /// Refuses a request that may have failed for lack of a quorum.
+    private void unserved(Request request, Code code, Retry retry, String why) {
+        String quorum = directory.lostQuorum(request.group());
+        Outcome.Cause cause = quorum.isEmpty() ? Outcome.Cause.OTHER : Outcome.Cause.NO_QUORUM;
+        answer(request, new Outcome.Rejected(code, retry, null, joined(why, quorum), cause));
     }
 
-    private String explained(Request request, String sentence) {
-        return directory.explain(sentence, request.group());
+    private static String joined(String why, String quorum) {
+        return quorum.isEmpty() ? why : why + "; " + quorum;
     }
 
     /// Cancels a forwarded request on the other node, whose clock may be slower.
@@ -644,14 +649,16 @@ final class Requests {
 
     private void expire(Request request) {
         if (request.kind().hasEffect()) {
-            answer(request, new Outcome.Unknown(explained(request, request.whyUnknown())));
+            answer(
+                    request,
+                    new Outcome.Unknown(
+                            joined(request.whyUnknown(), directory.lostQuorum(request.group()))));
         } else {
-            refuse(
+            unserved(
                     request,
                     Code.TIMEOUT,
                     Retry.NOW,
-                    null,
-                    explained(request, request.forwardedTo() + " did not answer in time"));
+                    request.forwardedTo() + " did not answer in time");
         }
     }
 

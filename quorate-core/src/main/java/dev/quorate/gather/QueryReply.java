@@ -1,5 +1,6 @@
 package dev.quorate.gather;
 
+import dev.quorate.api.CauseWords;
 import dev.quorate.api.Outcome;
 import dev.quorate.query.Receipt;
 import dev.quorate.query.TableScan;
@@ -131,7 +132,7 @@ public sealed interface QueryReply {
     }
 
     private static Outcome.Rejected readCause(BytesReader in) {
-        return new Outcome.Rejected(
+        return CauseWords.decoded(
                 Outcome.Code.valueOf(in.text()), Outcome.Retry.valueOf(in.text()), null, in.text());
     }
 }

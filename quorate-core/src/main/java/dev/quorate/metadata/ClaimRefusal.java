@@ -1,54 +1,48 @@
 package dev.quorate.metadata;
 
-import dev.quorate.types.MarkedCause;
-import java.util.Objects;
+import dev.quorate.api.Outcome;
 import org.jspecify.annotations.Nullable;
 
-/// Why a [ClientChange] is rejected. Only the sentence of a rejection reaches the proposer's node,
-/// so it begins with the name of the constant and a colon.
+/// Why a [ClientChange] is rejected. Its sentence begins with the name of the constant and a colon,
+/// which [dev.quorate.api.CauseWords] reads.
 ///
 /// @hidden
 public enum ClaimRefusal {
     /// The session or timed lock has ended for good.
-    ENDED(MetadataOutcome.Code.EXPIRED),
+    ENDED(MetadataOutcome.Code.EXPIRED, Outcome.Cause.CLAIM_ENDED),
     /// The claim does not exist, and never will.
-    RELEASED(MetadataOutcome.Code.EXPIRED),
+    RELEASED(MetadataOutcome.Code.EXPIRED, Outcome.Cause.CLAIM_RELEASED),
     /// It belongs to another user.
-    NOPERM(MetadataOutcome.Code.INVALID),
+    NOPERM(MetadataOutcome.Code.INVALID, Outcome.Cause.CLAIM_NOPERM),
     /// The number belongs to a claim on another name.
-    NUMBER_IN_USE(MetadataOutcome.Code.INVALID),
+    NUMBER_IN_USE(MetadataOutcome.Code.INVALID, Outcome.Cause.CLAIM_NUMBER_IN_USE),
     /// A quota is used up.
-    LIMIT(MetadataOutcome.Code.LIMIT_REACHED),
+    LIMIT(MetadataOutcome.Code.LIMIT_REACHED, Outcome.Cause.CLAIM_LIMIT),
     /// Another holder has the timed lock, or the lock that was tried.
-    HELD(MetadataOutcome.Code.CONFLICT),
+    HELD(MetadataOutcome.Code.CONFLICT, Outcome.Cause.CLAIM_HELD),
     /// The entry was under way for too long.
-    LATE(MetadataOutcome.Code.STALE);
+    LATE(MetadataOutcome.Code.STALE, Outcome.Cause.CLAIM_LATE);
 
     private final MetadataOutcome.Code code;
+    private final Outcome.Cause cause;
 
-    ClaimRefusal(MetadataOutcome.Code code) {
+    ClaimRefusal(MetadataOutcome.Code code, Outcome.Cause cause) {
         this.code = code;
+        this.cause = cause;
     }
 
     /// The rejection with this cause.
     public MetadataOutcome.Rejected because(String sentence) {
-        return new MetadataOutcome.Rejected(
-                code, new MarkedCause.Coded(name(), sentence).sentence());
+        return new MetadataOutcome.Rejected(code, name() + ": " + sentence);
     }
 
     /// The cause of a rejection; null if it has none of these.
-    public static @Nullable ClaimRefusal in(String sentence) {
-        MarkedCause.Coded coded = MarkedCause.codeIn(sentence);
+    public static @Nullable ClaimRefusal of(Outcome.Rejected rejected) {
         for (ClaimRefusal refusal : values()) {
-            if (coded != null && coded.code().equals(refusal.name())) {
+            if (refusal.cause == rejected.cause()) {
                 return refusal;
             }
         }
         return null;
-    }
-
-    /// The sentence of a rejection with this cause, without the cause.
-    public String detail(String sentence) {
-        return Objects.requireNonNull(MarkedCause.codeIn(sentence)).detail();
     }
 }

@@ -82,6 +82,10 @@ public sealed interface ClosedState permits EmptyStandby, StandbyState, HandOver
     /// The reply to a call of a client.
     default Outcome.Rejected rejection() {
         return new Outcome.Rejected(
-                Outcome.Code.REFUSED, Outcome.Retry.LATER, /* leader= */ null, refusal());
+                Outcome.Code.REFUSED,
+                Outcome.Retry.LATER,
+                /* leader= */ null,
+                refusal(),
+                role().cause());
     }
 }

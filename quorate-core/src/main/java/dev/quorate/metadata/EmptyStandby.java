@@ -1,9 +1,9 @@
 package dev.quorate.metadata;
 
+import dev.quorate.api.CauseWords;
 import dev.quorate.api.ClusterRole;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.MarkedCause;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,7 +33,7 @@ public record EmptyStandby() implements ClosedState {
 
     @Override
     public String refusal() {
-        return MarkedCause.STANDBY.marker()
+        return CauseWords.STANDBY
                 + "and follows no archive yet: run `quorate standby follow LOCATION` here";
     }
 

@@ -1,10 +1,10 @@
 package dev.quorate.metadata;
 
+import dev.quorate.api.CauseWords;
 import dev.quorate.api.ClusterRole;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.MarkedCause;
 import java.util.List;
 
 /// The state of a source that is closed in favor of its standby (rules S6 and S7).
@@ -78,7 +78,7 @@ public record HandOverState(Stage stage, long epoch, long closedMicros, String s
 
     @Override
     public String refusal() {
-        return MarkedCause.HANDED_OVER.marker()
+        return CauseWords.HANDED_OVER
                 + switch (stage) {
                     case CLOSING, DRAINING, HANDED_OVER ->
                             "and serves no clients: promote the standby and use it, or run `quorate"

@@ -1,5 +1,7 @@
 package dev.quorate.metadata;
 
+import dev.quorate.api.CauseWords;
+import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Retry;
 
 /// The outcome of a committed entry of group 0, for its proposer. The same on every node.
@@ -10,7 +12,15 @@ public sealed interface MetadataOutcome {
     /// The entry changed nothing and never will.
     ///
     /// @param sentence what was refused and why, for the operator
-    record Rejected(Code code, String sentence) implements MetadataOutcome {}
+    record Rejected(Code code, String sentence) implements MetadataOutcome {
+        /// The answer to the proposer.
+        ///
+        /// @hidden
+        public Outcome.Rejected outcome() {
+            return CauseWords.decoded(
+                    Outcome.Code.REFUSED, code.retry(), /* leader= */ null, sentence);
+        }
+    }
 
     /// The reason for a rejection, for programs.
     enum Code {

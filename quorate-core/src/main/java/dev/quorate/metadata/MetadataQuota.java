@@ -1,14 +1,14 @@
 package dev.quorate.metadata;
 
+import dev.quorate.api.CauseWords;
 import dev.quorate.types.ClusterFeature;
-import dev.quorate.types.MarkedCause;
 import java.util.Locale;
 
 /// What applications can use up in group 0. Each quota is filled and freed independently.
 public enum MetadataQuota {
     /// The registry; without sequences from cluster version 5 on.
     LOCKS("Close the locks, candidacies and announcements that are not needed."),
-    SEQUENCES(MarkedCause.SEQUENCES_FULL.marker()),
+    SEQUENCES(CauseWords.SEQUENCES_FULL),
     LEASES("Close the leases that are not needed."),
     DRAINS(
             "End the drains of dropped objects with leases().allow; otherwise they last 50"

@@ -1,11 +1,11 @@
 package dev.quorate.metadata;
 
+import dev.quorate.api.CauseWords;
 import dev.quorate.api.ClusterRole;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.MalformedBytes;
-import dev.quorate.types.MarkedCause;
 import dev.quorate.types.NodeId;
 import java.util.List;
 
@@ -203,7 +203,7 @@ public record StandbyState(
 
     @Override
     public String refusal() {
-        return MarkedCause.STANDBY.marker()
+        return CauseWords.STANDBY
                 + switch (stage) {
                     case COPYING, FOLLOWING ->
                             "and serves no clients: use its source, or run `quorate standby"

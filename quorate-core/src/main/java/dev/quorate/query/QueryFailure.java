@@ -1,7 +1,7 @@
 package dev.quorate.query;
 
+import dev.quorate.api.CauseWords;
 import dev.quorate.api.Outcome;
-import dev.quorate.types.MarkedCause;
 
 /// Ends a query on the node that runs it. The caller gets the same outcome.
 public final class QueryFailure extends RuntimeException {
@@ -32,16 +32,15 @@ public final class QueryFailure extends RuntimeException {
 
     /// A reply exceeds the limit of one message.
     public static QueryFailure resultTooLarge(long bytesMax) {
-        return permanent(
-                Outcome.Code.REFUSED,
-                MarkedCause.RESULT_TOO_LARGE.marker()
-                        + bytesMax
-                        + " bytes; ask for fewer or smaller values");
-    }
-
-    /// Whether a query has ended with [#resultTooLarge], on a node of any release.
-    public static boolean isResultTooLarge(Outcome.Rejected outcome) {
-        return MarkedCause.RESULT_TOO_LARGE.isIn(outcome.sentence());
+        return new QueryFailure(
+                new Outcome.Rejected(
+                        Outcome.Code.REFUSED,
+                        Outcome.Retry.NEVER,
+                        null,
+                        CauseWords.RESULT_TOO_LARGE
+                                + bytesMax
+                                + " bytes; ask for fewer or smaller values",
+                        Outcome.Cause.RESULT_TOO_LARGE));
     }
 
     /// The code, the retry class and the message.

@@ -1,11 +1,11 @@
 package dev.quorate.service;
 
+import dev.quorate.api.CauseWords;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.MalformedBytes;
-import dev.quorate.types.MarkedCause;
 
 /// The answer of a service to a command or a query.
 public sealed interface ServiceAnswer {
@@ -20,12 +20,12 @@ public sealed interface ServiceAnswer {
     record Refused(String sentence) implements ServiceAnswer {
         /// The answer after an unexpected exception.
         static Refused failure(String service, Throwable cause) {
-            return new Refused(MarkedCause.serviceFailure(service, UserCode.describe(cause)));
+            return new Refused(CauseWords.serviceFailure(service, UserCode.describe(cause)));
         }
 
         /// Whether the service has failed instead of refusing, so that its state may have changed.
         public boolean isFailureOf(String service) {
-            return MarkedCause.isServiceFailure(service, sentence);
+            return CauseWords.isServiceFailure(service, sentence);
         }
     }
 

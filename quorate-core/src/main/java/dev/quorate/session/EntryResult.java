@@ -40,5 +40,6 @@ public sealed interface EntryResult {
     record Stale() implements EntryResult {}
 
     /// The entry was not applied and never will be.
-    record Refused(Outcome.Code code, String sentence) implements EntryResult {}
+    record Refused(Outcome.Code code, String sentence, Outcome.Cause cause)
+            implements EntryResult {}
 }

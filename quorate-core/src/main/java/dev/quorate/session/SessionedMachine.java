@@ -1,5 +1,7 @@
 package dev.quorate.session;
 
+import dev.quorate.api.CauseWords;
+import dev.quorate.api.Outcome.Cause;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine;
@@ -17,7 +19,6 @@ import dev.quorate.shard.ShardTable;
 import dev.quorate.shard.Tick;
 import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.MarkedCause;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -437,7 +438,11 @@ public final class SessionedMachine {
                     "the write asks to keep its result for %d µs; the maximum is %d µs"
                             .formatted(leftMicros, SessionTable.WINDOW_MICROS_MAX));
         } else if (sessions.isReused(key)) {
-            batch.refuse(Code.INVALID, MarkedCause.KEY_REUSED.marker() + ": use a new key");
+            batch.result(
+                    new EntryResult.Refused(
+                            Code.INVALID,
+                            CauseWords.KEY_REUSED + ": use a new key",
+                            Cause.KEY_REUSED));
         } else if (sessions.contains(key)) {
             batch.repeat(key);
         } else if (sessions.isAcknowledged(key)) {
@@ -580,7 +585,7 @@ public final class SessionedMachine {
         }
 
         void refuse(Code code, String sentence) {
-            result(new EntryResult.Refused(code, sentence));
+            result(new EntryResult.Refused(code, sentence, Cause.OTHER));
         }
 
         boolean isApplied() {

@@ -28,7 +28,7 @@ final class PendingTransaction {
     long notBeforeNanos;
 
     /// Why it has not ended yet.
-    String obstacle = "other transactions use its keys; see `quorate transactions`";
+    Obstacle obstacle = new Obstacle("other transactions use its keys; see `quorate transactions`");
 
     /// What [PostponedTransactions] counts for it.
     int admittedSlots;
@@ -88,15 +88,17 @@ final class PendingTransaction {
     }
 
     Outcome timedOut() {
-        String cause =
+        Obstacle last =
                 extensions < MANY_EXTENSIONS
                         ? obstacle
-                        : "it has locked undeclared keys %d times, with one replicated write each; declare them, or use fewer"
-                                .formatted(extensions);
+                        : new Obstacle(
+                                "it has locked undeclared keys %d times, with one replicated write each; declare them, or use fewer"
+                                        .formatted(extensions));
         return new Outcome.Rejected(
                 Code.TIMEOUT,
                 Retry.LATER,
                 /* leader= */ null,
-                "the transaction has reached its deadline, and has no effect: " + cause);
+                "the transaction has reached its deadline, and has no effect: " + last.sentence(),
+                last.cause());
     }
 }

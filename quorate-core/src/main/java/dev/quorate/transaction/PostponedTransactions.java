@@ -46,7 +46,8 @@ final class PostponedTransactions {
         if (!waiting.has(job.begin.caller()) && admit(job)) {
             return false;
         }
-        job.obstacle = "earlier transactions of its caller wait for a CPU or for many locks";
+        job.obstacle =
+                new Obstacle("earlier transactions of its caller wait for a CPU or for many locks");
         beginRoundIfIdle(nowNanos);
         waiting.add(job.begin.caller(), job);
         return true;
@@ -55,7 +56,7 @@ final class PostponedTransactions {
     /// Takes a transaction whose body has found no CPU.
     void awaitCpu(PendingTransaction job, long nowNanos) {
         release(job);
-        job.obstacle = "the node has no CPU time for its body; send fewer at a time";
+        job.obstacle = new Obstacle("the node has no CPU time for its body; send fewer at a time");
         beginRoundIfIdle(nowNanos);
         waiting.add(job.begin.caller(), job);
         lacksCpu = true;
@@ -65,7 +66,9 @@ final class PostponedTransactions {
     /// Takes a transaction that needs more slots than it can get now.
     void awaitSlots(PendingTransaction job, long nowNanos) {
         release(job);
-        job.obstacle = "other transactions of this node lock many slots; send fewer at a time";
+        job.obstacle =
+                new Obstacle(
+                        "other transactions of this node lock many slots; send fewer at a time");
         beginRoundIfIdle(nowNanos);
         waiting.addFirst(job.begin.caller(), job);
     }

@@ -206,7 +206,7 @@ final class RunningAttempt {
         } else if (isWanted && !failsForGood(outcome)) {
             // its other grants are returned, so that the outage of one group does not spread
             coordinator.queue().stall(lock.slots());
-            retryLater(sentenceOf(outcome));
+            retryLater(Obstacle.of(outcome));
         }
     }
 
@@ -267,7 +267,7 @@ final class RunningAttempt {
             case CoordinatorInput.Postpone _ -> awaitCpu();
             case Failed failed -> {
                 if (failed.divides()) {
-                    divide(failed.why());
+                    divide(new Obstacle(failed.why()));
                 } else {
                     grantLost(failed.why());
                 }
@@ -445,9 +445,9 @@ final class RunningAttempt {
         if (outcome instanceof Outcome.Applied applied) {
             applied(applied, TransactionAnswer.verdictOf(applied));
         } else if (!attempt.writes()) {
-            retryLater(sentenceOf(outcome));
+            retryLater(Obstacle.of(outcome));
         } else if (phase instanceof Committing || !failsForGood(outcome)) {
-            jobs.forEach(job -> job.obstacle = sentenceOf(outcome));
+            jobs.forEach(job -> job.obstacle = Obstacle.of(outcome));
             step.mustResend = true;
         }
     }
@@ -484,12 +484,6 @@ final class RunningAttempt {
         return false;
     }
 
-    private static String sentenceOf(Outcome failure) {
-        return failure instanceof Outcome.Rejected refusal
-                ? refusal.sentence()
-                : ((Outcome.Unknown) failure).sentence();
-    }
-
     private void succeed() {
         end(grants.ids());
         coordinator.done(jobs, null);
@@ -520,14 +514,14 @@ final class RunningAttempt {
     /// A transaction must not fail because of another one in its batch.
     private void reject(Outcome.Rejected refusal) {
         if (jobs.size() > 1) {
-            divide(refusal.sentence());
+            divide(Obstacle.of(refusal));
         } else {
             abandon();
             coordinator.done(jobs, refusal);
         }
     }
 
-    private void divide(String why) {
+    private void divide(Obstacle why) {
         jobs.forEach(job -> job.family = Begin.ALONE);
         retryLater(why);
     }
@@ -541,8 +535,12 @@ final class RunningAttempt {
         }
     }
 
-    /// Gives up an attempt that certainly has no effect.
     private void retryLater(String why) {
+        retryLater(new Obstacle(why));
+    }
+
+    /// Gives up an attempt that certainly has no effect.
+    private void retryLater(Obstacle why) {
         abandon();
         port.count(Event.RETRY, 1);
         long now = port.nanos();
@@ -581,7 +579,7 @@ final class RunningAttempt {
             case Staging staging when staging.step().mustResend ->
                     endIfLate(now, jobs.getFirst().obstacle);
             case Running _, Staging _, Confirming _ ->
-                    endIfLate(now, "its body and its writes have taken too long");
+                    endIfLate(now, new Obstacle("its body and its writes have taken too long"));
             case Committing(_, Step step) -> awaitCommit(step, now - port.limits().graceNanos());
             case Ended _ -> {}
         }
@@ -609,7 +607,7 @@ final class RunningAttempt {
 
     /// The writes of a run cannot be separated, so one late transaction ends it only after a grace
     /// period.
-    private void endIfLate(long now, String why) {
+    private void endIfLate(long now, Obstacle why) {
         if (now - endNanos >= 0
                 || jobs.stream().anyMatch(job -> job.isLate(now - port.limits().graceNanos()))) {
             divide(why);

@@ -97,7 +97,7 @@ public final class TransactionCoordinator {
                 .forEach((group, slots) -> {
                     if (!port.hasLeader(group)) {
                         queue.stall(slots);
-                        job.obstacle = "no leader is known for " + group;
+                        job.obstacle = new Obstacle("no leader is known for " + group);
                     }
                 });
         if (!postponed.offer(job, port.nanos())) {

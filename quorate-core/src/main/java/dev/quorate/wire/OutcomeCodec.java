@@ -1,5 +1,6 @@
 package dev.quorate.wire;
 
+import dev.quorate.api.CauseWords;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Applied;
 import dev.quorate.api.Outcome.Code;
@@ -29,7 +30,7 @@ final class OutcomeCodec {
     static int encodedBytes(Outcome outcome) {
         return switch (outcome) {
             case Applied(_, _, _, _, Bytes result) -> 1 + 8 + 16 + 8 + 1 + 4 + result.length();
-            case Rejected(_, _, _, String sentence) -> 1 + 2 + 8 + 4 + clip(sentence).length();
+            case Rejected(_, _, _, String sentence, _) -> 1 + 2 + 8 + 4 + clip(sentence).length();
             case Unknown(String sentence) -> 1 + 4 + clip(sentence).length();
         };
     }
@@ -42,7 +43,7 @@ final class OutcomeCodec {
                 target.putLong(stampMicros).put(number(served));
                 put(result, target);
             }
-            case Rejected(Code code, Retry retry, NodeId leader, String sentence) -> {
+            case Rejected(Code code, Retry retry, NodeId leader, String sentence, _) -> {
                 target.put((byte) REJECTED).put(number(code)).put(number(retry));
                 target.putLong(leader == null ? 0 : leader.value());
                 put(clip(sentence), target);
@@ -65,7 +66,7 @@ final class OutcomeCodec {
                             served(in.u8("served")),
                             in.bytes("result"));
             case REJECTED ->
-                    new Rejected(
+                    CauseWords.decoded(
                             code(in.u8("code")),
                             retry(in.u8("retry")),
                             leader(in.u63("leader")),

@@ -312,8 +312,8 @@ class GroupCheckerTest {
     private Outcome apply(MetadataEntry entry) {
         MetadataState.Step step = zero.apply(zero.index() + 1, nanos / 1_000, entry);
         zero = step.state();
-        return step.outcome() instanceof MetadataOutcome.Rejected(var code, String why)
-                ? new Outcome.Rejected(Outcome.Code.REFUSED, code.retry(), null, why)
+        return step.outcome() instanceof MetadataOutcome.Rejected rejected
+                ? rejected.outcome()
                 : appliedAt(zero.index());
     }
 

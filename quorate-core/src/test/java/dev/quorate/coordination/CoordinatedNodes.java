@@ -82,9 +82,8 @@ final class CoordinatedNodes {
                 .isLessThanOrEqualTo(Math.max(1, view().version()));
         MetadataState.Step step = state.apply(state.index() + 1, micros() - stampLagMicros, entry);
         state = step.state();
-        return step.outcome() instanceof MetadataOutcome.Rejected(var code, String message)
-                ? new Outcome.Rejected(
-                        Outcome.Code.REFUSED, code.retry(), /* leader= */ null, message)
+        return step.outcome() instanceof MetadataOutcome.Rejected rejected
+                ? rejected.outcome()
                 : new Outcome.Applied(
                         GroupId.METADATA,
                         new LogPosition(1, state.index()),

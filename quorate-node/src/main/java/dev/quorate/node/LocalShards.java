@@ -6,7 +6,6 @@ import dev.quorate.api.Outcome.Rejected;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
-import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.runtime.LoadMeter;
 import dev.quorate.node.runtime.RequestGateway;
@@ -160,8 +159,7 @@ final class LocalShards implements Shards, NodeBoundary.Owner, TransactionRunner
                             isMoving(refusal)
                                             || (request.isWrite()
                                                     && refusal.retry() == Retry.LATER
-                                                    && !OutboxReport.isOfFullOutbox(
-                                                            refusal.sentence()))
+                                                    && refusal.cause() != Outcome.Cause.OUTBOX_FULL)
                                     ? refusal.sentence()
                                     : null;
                 };
@@ -188,14 +186,14 @@ final class LocalShards implements Shards, NodeBoundary.Owner, TransactionRunner
     /// Whether a group refused the request because another one owns the vShard, or soon will. It
     /// was certainly not applied.
     private static boolean isMoving(Outcome outcome) {
-        return outcome instanceof Rejected(Code code, Retry retry, _, _)
+        return outcome instanceof Rejected(Code code, Retry retry, _, _, _)
                 && code == Code.CHANGE_UNDER_WAY
                 && retry == Retry.LATER;
     }
 
     /// Whether a leader has ended a long wait for a lock well before the deadline.
     private boolean isLockedEarly(Outcome outcome, long endNanos) {
-        return outcome instanceof Rejected(Code code, Retry retry, _, _)
+        return outcome instanceof Rejected(Code code, Retry retry, _, _, _)
                 && code == Code.TIMEOUT
                 && retry == Retry.LATER
                 && endNanos - gateway.scheduler().nanos() > RETRY_NANOS_MIN;

@@ -1,5 +1,6 @@
 package dev.quorate.node;
 
+import dev.quorate.api.CauseWords;
 import dev.quorate.api.Outcome;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Majorities;
@@ -23,7 +24,6 @@ import dev.quorate.placement.ReplicaMoves;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
-import dev.quorate.types.MarkedCause;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
@@ -238,7 +238,7 @@ public final class Membership {
             throw new MembershipRefused(
                     otherwise
                             + ": group 0 does not answer"
-                            + (lost.isEmpty() ? ". Retry later." : "; " + withRemedy(lost)));
+                            + (lost.isEmpty() ? ". Retry later." : "; " + lost + ". " + RECOVER));
         }
         return view;
     }
@@ -384,18 +384,20 @@ public final class Membership {
             case Outcome.Applied(_, var position, _, _, _) ->
                     groupZero.await(position.index(), APPLIED_WAIT);
             case Outcome.Rejected refused ->
-                    throw new MembershipRefused(otherwise + ": " + withRemedy(refused.sentence()));
+                    throw new MembershipRefused(
+                            otherwise + ": " + refused.sentence() + remedyOf(outcome));
             case Outcome.Unknown(String sentence) ->
                     throw new MembershipRefused(
                             otherwise
                                     + ", or the outcome is unknown: "
-                                    + withRemedy(sentence)
+                                    + sentence
+                                    + remedyOf(outcome)
                                     + " Check the status and retry.");
         }
     }
 
     /// The quorum may be lost although [#requireQuorum] has not seen it yet.
-    private static String withRemedy(String sentence) {
-        return sentence + (MarkedCause.NO_QUORUM.isIn(sentence) ? ". " + RECOVER : ".");
+    private static String remedyOf(Outcome failure) {
+        return CauseWords.causeOf(failure) == Outcome.Cause.NO_QUORUM ? ". " + RECOVER : ".";
     }
 }

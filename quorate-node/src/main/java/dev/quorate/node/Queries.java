@@ -389,7 +389,14 @@ public final class Queries {
             message.append("; gatherPartial lists the others");
         }
         Outcome.Rejected first = missing.keySet().iterator().next();
-        return new Outcome.Rejected(first.code(), first.retry(), null, message.toString());
+        Outcome.Cause cause =
+                missing.keySet().stream()
+                        .limit(CAUSES_SHOWN)
+                        .map(Outcome.Rejected::cause)
+                        .filter(one -> one != Outcome.Cause.OTHER)
+                        .findFirst()
+                        .orElse(Outcome.Cause.OTHER);
+        return new Outcome.Rejected(first.code(), first.retry(), null, message.toString(), cause);
     }
 
     /// Runs an operation on one vShard, in whichever group it is.

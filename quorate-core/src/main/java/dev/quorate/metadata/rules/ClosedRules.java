@@ -1,5 +1,6 @@
 package dev.quorate.metadata.rules;
 
+import dev.quorate.api.CauseWords;
 import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.ClusterSettings;
@@ -19,7 +20,6 @@ import dev.quorate.metadata.StandbyState;
 import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.types.ClusterFeature;
-import dev.quorate.types.MarkedCause;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for a standby, and for a source that hands over to one: what they refuse (rules S1, S10
@@ -107,8 +107,7 @@ final class ClosedRules {
         }
         return conflict(
                 closed instanceof StandbyState
-                        ? MarkedCause.STANDBY.marker()
-                                + "and has the users of its source: change them there"
+                        ? CauseWords.STANDBY + "and has the users of its source: change them there"
                         : closed.refusal());
     }
 

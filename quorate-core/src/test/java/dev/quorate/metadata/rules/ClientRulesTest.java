@@ -51,9 +51,9 @@ class ClientRulesTest {
     private @Nullable ClaimRefusal apply(MetadataEntry entry) {
         MetadataState.Step step = state.apply(state.index() + 1, nowMicros, entry);
         state = step.state();
-        if (step.outcome() instanceof MetadataOutcome.Rejected(_, String sentence)) {
-            assertThat(ClaimRefusal.in(sentence)).as(sentence).isNotNull();
-            return ClaimRefusal.in(sentence);
+        if (step.outcome() instanceof MetadataOutcome.Rejected rejected) {
+            assertThat(ClaimRefusal.of(rejected.outcome())).as(rejected.sentence()).isNotNull();
+            return ClaimRefusal.of(rejected.outcome());
         }
         return null;
     }

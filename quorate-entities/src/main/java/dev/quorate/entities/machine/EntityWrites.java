@@ -206,9 +206,7 @@ final class EntityWrites {
         }
         boolean sends = !handle.outgoing.items().isEmpty();
         if (sends && limitsOutbox && outbox.isFull(name, handle.outgoing)) {
-            return rejection(
-                    Outcome.Code.OVERLOADED,
-                    OutboxReport.whyFull(name.type(), Handlers.keyOf(name)));
+            return new RejectedException(OutboxReport.whyFull(name.type(), Handlers.keyOf(name)));
         }
         String full = sends || sizeOf(next) > sizeOf(old) ? store.growthRefusal(name) : null;
         return full == null ? null : rejection(Outcome.Code.OVERLOADED, full);

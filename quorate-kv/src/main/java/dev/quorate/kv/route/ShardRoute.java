@@ -1,5 +1,6 @@
 package dev.quorate.kv.route;
 
+import dev.quorate.api.CauseWords;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
@@ -38,7 +39,6 @@ import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
 import dev.quorate.types.MalformedBytes;
-import dev.quorate.types.MarkedCause;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
@@ -542,13 +542,12 @@ public final class ShardRoute {
     private boolean isServed(int slot, Outcome.Rejected timeout) {
         ClusterView view = cluster.view();
         return LiveLeaders.has(view, view.groupOf(KeySlot.vshardOfSlot(slot)))
-                && !MarkedCause.NO_QUORUM.isIn(timeout.sentence());
+                && timeout.cause() != Outcome.Cause.NO_QUORUM;
     }
 
     private Reply timedOut(Outcome.Rejected timeout) {
         return tryAgain(
-                leaders.areComplete(cluster.view())
-                                && !MarkedCause.NO_QUORUM.isIn(timeout.sentence())
+                leaders.areComplete(cluster.view()) && timeout.cause() != Outcome.Cause.NO_QUORUM
                         ? Reply.Unserved.Cause.BUSY
                         : Reply.Unserved.Cause.UNAVAILABLE,
                 timeout.sentence());
@@ -556,7 +555,7 @@ public final class ShardRoute {
 
     /// The reply of Redis, followed by the missing voters if the group has lost its quorum.
     private static Reply down(Outcome.Rejected rejected) {
-        String quorum = MarkedCause.NO_QUORUM.clauseIn(rejected.sentence());
+        String quorum = CauseWords.lostQuorum(rejected);
         return quorum.isEmpty()
                 ? DOWN
                 : new Reply.Unserved(Reply.Unserved.Cause.UNAVAILABLE, NOT_SERVED + ": " + quorum);

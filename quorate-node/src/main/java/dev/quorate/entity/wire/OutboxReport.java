@@ -1,7 +1,8 @@
 package dev.quorate.entity.wire;
 
+import dev.quorate.api.CauseWords;
+import dev.quorate.api.Outcome;
 import java.util.List;
-import java.util.Objects;
 
 /// The outboxes in the replicas of one node, as JSON over the links.
 ///
@@ -22,19 +23,18 @@ public record OutboxReport(
     public static final OutboxReport NONE =
             new OutboxReport(List.of(), List.of(), 0, "", List.of());
 
-
-    private static final String FULL = "the outbox of entity ";
-
-    /// The sentence with which a write is rejected if its outbox is full.
+    /// The rejection of a write whose outbox is full.
     ///
     /// @param key such as `key ada`
-    public static String whyFull(String type, String key) {
-        return FULL + "%s, %s is full: retry later, and see `quorate outbox`".formatted(type, key);
-    }
-
-    /// Whether a rejection is from [#whyFull]. It concerns one key, and not its vShard.
-    public static boolean isOfFullOutbox(String sentence) {
-        return sentence.startsWith(FULL);
+    public static Outcome.Rejected whyFull(String type, String key) {
+        return new Outcome.Rejected(
+                Outcome.Code.OVERLOADED,
+                Outcome.Retry.LATER,
+                /* leader= */ null,
+                CauseWords.OUTBOX_FULL
+                        + "%s, %s is full: retry later, and see `quorate outbox`"
+                                .formatted(type, key),
+                Outcome.Cause.OUTBOX_FULL);
     }
 
     /// Whether the sizes of a type count rows of outboxes, and no entities.

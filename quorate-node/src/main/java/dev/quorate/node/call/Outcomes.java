@@ -4,7 +4,6 @@ import dev.quorate.api.Outcome;
 import dev.quorate.entity.EntityException;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
-import dev.quorate.types.MarkedCause;
 
 /// Converts outcomes to exceptions.
 public final class Outcomes {
@@ -19,7 +18,7 @@ public final class Outcomes {
             case Outcome.Applied applied -> applied;
             case Outcome.Rejected reused
                     when reused.code() == Outcome.Code.INVALID
-                            && MarkedCause.KEY_REUSED.isIn(reused.sentence()) ->
+                            && reused.cause() == Outcome.Cause.KEY_REUSED ->
                     throw new EntityException(EntityException.Kind.KEY_REUSED, reused.sentence());
             case Outcome.Rejected rejected -> throw new RejectedException(rejected);
             case Outcome.Unknown(String sentence) -> throw new UnknownException(sentence);

@@ -60,7 +60,7 @@ final class NodeTimedLock implements TimedLock {
             long _ = metadata.commit(entryOf(metadata, request));
             return true;
         } catch (RejectedException refused) {
-            ClaimRefusal cause = ClaimRefusal.in(refused.outcome().sentence());
+            ClaimRefusal cause = ClaimRefusal.of(refused.outcome());
             if (cause == ClaimRefusal.HELD || cause == ClaimRefusal.ENDED) {
                 return false;
             }

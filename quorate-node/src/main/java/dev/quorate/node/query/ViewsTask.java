@@ -90,7 +90,14 @@ final class ViewsTask extends QueryTask {
             }
             case Outcome.Applied _ -> {} // its mask is empty
             case Outcome.Rejected rejected ->
-                    refuse(one.part.group(), rejected.code(), rejected.sentence());
+                    refused.put(
+                            one.part.group(),
+                            new Outcome.Rejected(
+                                    rejected.code(),
+                                    Outcome.Retry.LATER,
+                                    /* leader= */ null,
+                                    rejected.sentence(),
+                                    rejected.cause()));
             case Outcome.Unknown(String message) ->
                     refuse(one.part.group(), Outcome.Code.TIMEOUT, message);
         }

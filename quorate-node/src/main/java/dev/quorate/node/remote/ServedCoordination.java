@@ -1,5 +1,6 @@
 package dev.quorate.node.remote;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.coordination.CallResult;
 import dev.quorate.coordination.ClaimReply;
 import dev.quorate.coordination.ClaimRequest;
@@ -19,8 +20,6 @@ import dev.quorate.node.runtime.MetadataPort;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.Checksums;
-import dev.quorate.types.ClusterFeature;
-import dev.quorate.types.MarkedCause;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -232,7 +231,7 @@ final class ServedCoordination implements RemoteCoordination {
         return switch (taken) {
             case CallResult.Done(long first) -> first;
             case CallResult.Refused(var outcome) ->
-                    throw MarkedCause.SEQUENCES_FULL.isIn(outcome.sentence())
+                    throw outcome.cause() == Outcome.Cause.SEQUENCES_FULL
                             ? new RemoteError(
                                     RemoteError.Code.LIMIT,
                                     outcome.sentence() + " Clients have dropSequence and Q.DROP.")

@@ -1,5 +1,6 @@
 package dev.quorate.node.runtime;
 
+import dev.quorate.api.CauseWords;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput.Reach;
@@ -17,7 +18,6 @@ import dev.quorate.node.coordination.Observed;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
-import dev.quorate.types.MarkedCause;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -184,7 +184,7 @@ public final class MetadataPort
             lostQuorum = "";
         } else if (outcome instanceof Outcome.Rejected refused
                 && refused.code() == Outcome.Code.NO_LEADER) {
-            lostQuorum = MarkedCause.NO_QUORUM.clauseIn(refused.sentence());
+            lostQuorum = CauseWords.lostQuorum(refused);
         }
         return outcome instanceof Outcome.Applied applied ? applied.at().index() : -1;
     }

@@ -81,7 +81,7 @@ final class SearchOperation<V> implements ScanOperation<V, SearchRequest, List<H
         try {
             return gathered.get();
         } catch (RejectedException refused) {
-            if (!QueryFailure.isResultTooLarge(refused.outcome())
+            if (refused.outcome().cause() != Outcome.Cause.RESULT_TOO_LARGE
                     || !ClusterFeature.PAGED_SEARCHES.isIn(queries.clusterVersion())) {
                 throw refused;
             }

@@ -185,18 +185,28 @@ final class TableWrite {
             if (++declarations <= DECLARATIONS_MAX) {
                 return catalog.declare(table, creates);
             }
-            cause = notDeclared(Outcome.Code.CHANGE_UNDER_WAY, "other clients keep dropping it");
+            cause =
+                    notDeclared(
+                            Outcome.Code.CHANGE_UNDER_WAY,
+                            "other clients keep dropping it",
+                            Outcome.Cause.OTHER);
         } catch (QueryFailure mismatch) {
             cause = mismatch.outcome();
             if (!hasWritten && failed.isEmpty()) {
                 throw new RejectedException(cause);
             }
         } catch (RejectedException unread) {
-            cause = notDeclared(unread.outcome().code(), unread.outcome().sentence());
+            cause =
+                    notDeclared(
+                            unread.outcome().code(),
+                            unread.outcome().sentence(),
+                            unread.outcome().cause());
         } catch (WriteFailed unwritten) {
             cause =
                     notDeclared(
-                            Outcome.Code.CHANGE_UNDER_WAY, String.valueOf(unwritten.getMessage()));
+                            Outcome.Code.CHANGE_UNDER_WAY,
+                            String.valueOf(unwritten.getMessage()),
+                            Outcome.Cause.OTHER);
         }
         for (Batch batch : waiting) {
             fail(batch, cause);
@@ -204,7 +214,7 @@ final class TableWrite {
         return false;
     }
 
-    private Outcome.Rejected notDeclared(Outcome.Code code, String cause) {
+    private Outcome.Rejected notDeclared(Outcome.Code code, String why, Outcome.Cause cause) {
         return new Outcome.Rejected(
                 code,
                 Outcome.Retry.LATER,
@@ -212,7 +222,8 @@ final class TableWrite {
                 "the declaration of "
                         + table.name()
                         + " is not stored in all vShards yet, so write again: "
-                        + cause);
+                        + why,
+                cause);
     }
 
     private void fail(Batch batch, Outcome outcome) {

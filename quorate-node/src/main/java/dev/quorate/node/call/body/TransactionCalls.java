@@ -1,5 +1,6 @@
 package dev.quorate.node.call.body;
 
+import dev.quorate.api.CauseWords;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.UnloadableState;
 import dev.quorate.entity.EntityException;
@@ -31,7 +32,6 @@ import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.KeySlot;
-import dev.quorate.types.MarkedCause;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.SlotSet;
 import java.nio.charset.StandardCharsets;
@@ -348,8 +348,7 @@ public final class TransactionCalls {
     private static Bytes resultWith(long digest, BytesReader kept) {
         if (kept.i64() != digest) {
             throw new EntityException(
-                    EntityException.Kind.KEY_REUSED,
-                    MarkedCause.KEY_REUSED.marker() + ": use a new key");
+                    EntityException.Kind.KEY_REUSED, CauseWords.KEY_REUSED + ": use a new key");
         }
         return kept.bytes();
     }

@@ -100,10 +100,6 @@ public final class RegistryTable {
         return sessions.values();
     }
 
-    /// Like [#isFull(RegistryValue,int)] at cluster version 4.
-    public boolean isFull(RegistryValue next) {
-        return isFull(next, ClusterVersion.V4);
-    }
 
     /// Whether there is no room for a new value, or for one that is larger than before. From
     /// cluster version 5 on, the number of an existing sequence may always grow.

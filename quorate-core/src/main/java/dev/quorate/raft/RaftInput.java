@@ -42,10 +42,6 @@ public sealed interface RaftInput {
     /// Requests an entry that advances log time, for the state machine. Ignored unless the replica
     /// is the leader.
     record ProposeTick(Bytes payload) implements RaftInput {
-        /// Requests a tick without a payload.
-        public ProposeTick() {
-            this(Bytes.EMPTY);
-        }
     }
 
     /// Changes the group's members from any set to any other; a change of voters uses a joint

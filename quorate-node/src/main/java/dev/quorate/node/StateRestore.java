@@ -327,7 +327,7 @@ public final class StateRestore {
     /// @throws Failed if its group does not answer
     public void load(long number, VShardId vshard, Iterable<Bytes> pieces, long stampMicros) {
         if (isLoading(number, vshard)) {
-            send(number, vshard, 0, pieces);
+            send(number, vshard, pieces);
             activate(number, vshard, stampMicros);
         }
     }
@@ -340,27 +340,14 @@ public final class StateRestore {
         return !shards(number).empty(List.of(vshard)).isEmpty();
     }
 
-    /// Loads a part of a vShard. After an interruption the same pieces must be loaded again, in the
-    /// same order.
-    ///
-    /// @param before number of pieces that were loaded before
-    /// @return the number with these
-    /// @throws Failed if its group does not answer
-    public long load(long number, VShardId vshard, long before, Iterable<Bytes> pieces) {
-        if (before == 0 && !isLoading(number, vshard)) {
-            throw ClosedShards.takenOver(vshard);
-        }
-        return send(number, vshard, before, pieces);
-    }
 
-    private long send(long number, VShardId vshard, long before, Iterable<Bytes> pieces) {
+    private void send(long number, VShardId vshard, Iterable<Bytes> pieces) {
         ClosedShards shards = shards(number);
-        shards.skip(vshard, before);
+        shards.skip(vshard, 0);
         for (Bytes piece : pieces) {
             shards.load(vshard, piece);
         }
         shards.flush();
-        return shards.pieces(vshard);
     }
 
     /// Ends the loading of a vShard: clients can use it.

@@ -22,9 +22,7 @@ public interface EntitySource {
     boolean isIndexed(String column);
 
     /// Whether aggregates count values that do not fit as null; otherwise they fail.
-    default boolean countsUnfitAsNull() {
-        return false;
-    }
+    boolean countsUnfitAsNull();
 
     /// Whether [#derive] can compute a column.
     boolean isInRecord(String column);

@@ -38,36 +38,6 @@ public record Report(
         long traceHash,
         int clusterVersion,
         Map<String, Integer> reached) {
-    /// Figures without a cluster version and counts.
-    public Report(
-            String scenario,
-            long seed,
-            long simulatedNanos,
-            long events,
-            long checks,
-            long applied,
-            long rejected,
-            long unknown,
-            int undecided,
-            int restarts,
-            int undetected,
-            long traceHash) {
-        this(
-                scenario,
-                seed,
-                simulatedNanos,
-                events,
-                checks,
-                applied,
-                rejected,
-                unknown,
-                undecided,
-                restarts,
-                undetected,
-                traceHash,
-                0,
-                Map.of());
-    }
 
     static Report of(
             World world,

@@ -44,9 +44,7 @@ public final class AdminUsers {
         boolean replace(String name, String before, String after);
 
         /// Waits until [#all] has every earlier change; false if that cannot be confirmed.
-        default boolean confirm() {
-            return true;
-        }
+        boolean confirm();
     }
 
     /// A user.

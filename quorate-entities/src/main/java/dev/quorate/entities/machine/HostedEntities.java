@@ -67,11 +67,6 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     private @Nullable RowStorage own;
     private boolean isClosed;
 
-    /// Without retired types.
-    public HostedEntities(
-            Map<String, EntityType> types, @Nullable RowHost store, Supplier<RowStorage> opener) {
-        this(types, Set.of(), TableHost.NONE, store, opener);
-    }
 
     /// @param store shares its rows; null if the entities have their own
     /// @param opener opens these at their first use, when the node has checked and locked its
@@ -111,10 +106,6 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         node.detached().threads = Runnable::run;
     }
 
-    /// Prepares a simulation with the real clock, by which the slices of lanes end.
-    public void simulate(int effectPartBytes, Executor detachedCalls) {
-        simulate(effectPartBytes, detachedCalls, System::nanoTime);
-    }
 
     @Override
     public void runIn(HandlerContext next) {

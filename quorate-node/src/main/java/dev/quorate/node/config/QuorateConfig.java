@@ -50,31 +50,6 @@ public record QuorateConfig(
 
     private static final long BULK_RATE_MIN = 1 << 20;
 
-    /// A configuration in which silent nodes are replaced after five minutes.
-    public QuorateConfig(
-            Path directory,
-            LinkSettings links,
-            RaftConfig.Timing timing,
-            RaftConfig.Limits raftLimits,
-            JournalSettings journal,
-            ApplySettings apply,
-            NodeLimits limits,
-            Duration drain,
-            Doors doors,
-            List<Settings.Effective> explained) {
-        this(
-                directory,
-                links,
-                timing,
-                raftLimits,
-                journal,
-                apply,
-                limits,
-                drain,
-                Duration.ofMinutes(5),
-                doors,
-                explained);
-    }
 
     /// Settings of the links.
     ///
@@ -98,27 +73,6 @@ public record QuorateConfig(
             String enrol,
             Duration certificateValidity,
             String announce) {
-        /// Settings without an address to announce.
-        public LinkSettings(
-                String listen,
-                String seeds,
-                int udpPayloadBytes,
-                String transport,
-                int bulkPort,
-                long bulkBytesPerSecond,
-                String enrol,
-                Duration certificateValidity) {
-            this(
-                    listen,
-                    seeds,
-                    udpPayloadBytes,
-                    transport,
-                    bulkPort,
-                    bulkBytesPerSecond,
-                    enrol,
-                    certificateValidity,
-                    "");
-        }
 
         /// The `host:port` that peers connect to.
         public String announced() {
@@ -207,10 +161,6 @@ public record QuorateConfig(
             ReadLevel reads) {
         private static final int CLIENTS_MAX = 1_000;
 
-        /// Settings without an address to announce.
-        public Doors(String redis, ReadLevel readOnly, String admin, String engine) {
-            this(redis, readOnly, admin, engine, "", "", "");
-        }
 
         /// Settings without TLS.
         public Doors(

@@ -88,10 +88,6 @@ public final class HealthMonitor {
         }
     }
 
-    /// Creates a monitor that reports no failures of the application's code.
-    public HealthMonitor(Cluster cluster, Supplier<NodeSample> samples, RefusedShards refused) {
-        this(cluster, samples, refused, List::of);
-    }
 
     /// Creates the monitor of a node whose queries have started.
     ///

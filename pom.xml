@@ -43,7 +43,6 @@
     <module>quorate-bench</module>
     <module>quorate-peers</module>
     <module>examples</module>
-    <module>tests/released</module>
   </modules>
 
   <properties>

@@ -7,10 +7,6 @@ updates:
     groups:
       minor:
         update-types: [minor, patch]
-    ignore:
-      # only for building earlier releases
-      - dependency-name: io.helidon.*
-      - dependency-name: com.dylibso.chicory:*
   - package-ecosystem: github-actions
     directory: /
     schedule:

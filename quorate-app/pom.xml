@@ -130,13 +130,6 @@
       <artifactId>japicmp</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <!-- the HTTP server of earlier releases, which tests run on loopback; it is in no package -->
-      <groupId>io.helidon.webserver</groupId>
-      <artifactId>helidon-webserver</artifactId>
-      <version>4.5.0</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -144,43 +137,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <execution>
-            <!-- libraries that only earlier releases use, for tools/released.sh -->
-            <id>released-libraries</id>
-            <phase>pre-integration-test</phase>
-            <goals><goal>copy</goal></goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem><groupId>com.dylibso.chicory</groupId><artifactId>runtime</artifactId><version>1.5.1</version></artifactItem>
-                <artifactItem><groupId>com.dylibso.chicory</groupId><artifactId>wasm</artifactId><version>1.5.1</version></artifactItem>
-                <artifactItem><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-csv</artifactId></artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/released-lib</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- optional libraries, which releases need only to compile -->
-            <id>released-optional-libraries</id>
-            <phase>pre-integration-test</phase>
-            <goals><goal>copy</goal></goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson3.version}</version></artifactItem>
-                <artifactItem><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson3.version}</version></artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/released-optional</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>released-http-server</id>
-            <phase>pre-integration-test</phase>
-            <goals><goal>copy-dependencies</goal></goals>
-            <configuration>
-              <!-- and those of tables, whose API is compared, too -->
-              <includeGroupIds>io.helidon,org.apache.lucene,org.apache.datasketches,org.locationtech.jts,org.roaringbitmap</includeGroupIds>
-              <outputDirectory>${project.build.directory}/released-lib</outputDirectory>
-            </configuration>
-          </execution>
           <execution>
             <!-- where they are missing, each process unpacks its own, and leaves it behind if killed -->
             <id>native</id>

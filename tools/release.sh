@@ -26,7 +26,7 @@ export_sources() {
 
 maven() {
     mvn -q -B -Dmaven.test.skip -Dmaven.install.skip -Dspotless.check.skip \
-        -pl "!tests/checks,!tests/scenarios,!tests/tutorial,!tests/types,!examples,!tests/released,!quorate-bench,!quorate-peers${also_without:-}" "$@"
+        -pl "!tests/checks,!tests/scenarios,!tests/tutorial,!tests/types,!examples,!quorate-bench,!quorate-peers${also_without:-}" "$@"
 }
 
 assemble() { # DIRECTORY [MAVEN_ARGUMENT...]: builds the exported sources into it

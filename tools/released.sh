@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # usage: tools/released.sh COMMIT
-# Builds a release from git history, unless it is built already, and prints its directory:
-#   program.jar    the library, tables, the test kit and the `quorate` command, without third-party libraries
-#   examples.jar   the examples, compiled against program.jar
+# Builds a release from git history with its own POMs, unless it is built already, and prints its directory:
+#   program.jar    the library, tables, the test kit and the `quorate` command
+#   lib, native    the third-party libraries of the command, in the release's versions
+#   optional       the further libraries of tables and of the examples
+#   examples.jar   the examples
 #   examples.zip   their sources
-# Tests call this in `mvn verify`, whose third-party libraries it compiles against.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 commit=${1:?usage: tools/released.sh COMMIT}
-libraries=(quorate-app/target/{lib,released-lib,released-optional})
 
 fail() { echo "Release $commit cannot be built: $1" >&2; exit 69; }
 resolve() { git rev-parse --quiet --verify "$commit^{commit}" 2>/dev/null; }
@@ -22,35 +22,36 @@ hash=$(resolve) || fail "git finds no such commit here. Install git, and use a c
 # with the checksum of this script, so that a change of it rebuilds
 release=$PWD/target/released/${hash:0:12}-$(cksum <tools/released.sh | cut -d' ' -f1)
 [ ! -d "$release" ] || { echo "$release"; exit; }
-[ -d "${libraries[2]}" ] || fail "${libraries[2]} is missing. Run 'mvn verify -DskipTests' first."
 
 . tools/jdk.sh
-jdk=$(find_jdk)
+JAVA_HOME=$(find_jdk)
+export JAVA_HOME
 # outside the checkout, whose sources some tests read
 work=$(mktemp -d)
 partial=$release.$$
 trap 'rm -rf "$work" "$partial"' EXIT
-mkdir -p "$partial"
+mkdir -p "$partial"/{lib,optional} "$work/classes"
 git archive "$hash" | tar -xf - -C "$work"
-# without the current build's own jars, which have the same classes
-classpath=$(find "${libraries[@]}" -name '*.jar' ! -name 'quorate-*' | LC_ALL=C sort | tr '\n' ':')$work/program.classes
+cd "$work"
+# without tests, lints, packages and the class cache
+mvn -q -B -Dfast -Dexec.skip -Dmaven.test.skip -Dspotless.check.skip -pl quorate-app,examples -am package >&2 ||
+    fail "its Maven build has failed."
 
-pack() { # NAME MODULE...: compiles those of the modules that the release has into NAME.jar
-    local name=$1 classes=$work/$1.classes module main
-    shift
-    mkdir "$classes"
-    for module in "$@"; do
-        main=$work/$module/src/main
-        [ ! -d "$main/java" ] || find "$main/java" -name '*.java' ! -name module-info.java
-        [ ! -d "$main/resources" ] || cp -r "$main/resources/." "$classes"
-    done | sed 's/.*/"&"/' >"$work/sources"
-    "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -proc:none -nowarn -g \
-        -cp "$classpath" -d "$classes" "@$work/sources" >&2
-    "$jdk/bin/jar" --create --no-compress --file "$partial/$name.jar" -C "$classes" .
-}
-pack program quorate-{messages,client,core,storage,transport,node,listener,rows,lua,kv,entities,admin,s3,sim,kv-sim,query,indexes,app}
-pack examples examples
-"$jdk/bin/jar" --create --no-manifest --file "$partial/examples.zip" -C "$work/examples/src/main/java" .
+for classes in quorate-*/target/classes; do
+    cp -r "$classes/." classes
+done
+rm -f classes/module-info.class
+for library in quorate-app/target/lib/*.jar examples/target/lib/*.jar; do
+    case $library in
+        */lib/quorate-*) ;;
+        quorate-app/*) cp "$library" "$partial/lib" ;;
+        *) [ -f "$partial/lib/${library##*/}" ] || cp "$library" "$partial/optional" ;;
+    esac
+done
+cp -r quorate-app/target/native "$partial"
+"$JAVA_HOME/bin/jar" --create --no-compress --file "$partial/program.jar" -C classes .
+"$JAVA_HOME/bin/jar" --create --no-compress --file "$partial/examples.jar" -C examples/target/classes .
+"$JAVA_HOME/bin/jar" --create --no-manifest --file "$partial/examples.zip" -C examples/src/main/java .
 # a rename, so that an interrupted build is never reused
 [ -d "$release" ] || mv "$partial" "$release"
 echo "$release"

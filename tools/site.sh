@@ -56,7 +56,7 @@ pages_in() { # DIRECTORY: its pages, as chapters below its index
 "$mdbook" build "$book" --dest-dir "$site"
 
 # The jars of Javadoc and the site show the same classes: those that the profile `release` lists.
-mvn -q -B -Dmaven.test.skip -Dspotless.check.skip -pl '!tests/checks,!tests/scenarios,!tests/tutorial,!tests/types,!examples,!tests/released,!quorate-bench,!quorate-peers' \
+mvn -q -B -Dmaven.test.skip -Dspotless.check.skip -pl '!tests/checks,!tests/scenarios,!tests/tutorial,!tests/types,!examples,!quorate-bench,!quorate-peers' \
     compile dependency:build-classpath -DincludeScope=compile -Dmdep.outputFile=target/site.classpath "$@"
 # shellcheck disable=SC2046 # patterns
 ls $(sed -n 's|.*<include>\(dev/quorate/.*\)</include>|quorate-*/src/main/java/\1|p' pom.xml) >"$book/sources"

@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 home=$PWD/target/suite recompiles=true
 [ "$1" != commit ] || recompiles=false # .ci/run has just compiled
-git rev-parse HEAD >/dev/null || { echo "The full tier needs a Git clone, from which it builds earlier releases." >&2; exit 69; }
+git rev-parse HEAD >/dev/null || { echo "The full tier needs a Git clone, from which it builds the latest release." >&2; exit 69; }
 
 # The hashes of all files that Git does not ignore, committed or not: with the docs, and without.
 mkdir -p "$home"

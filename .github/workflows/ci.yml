@@ -64,7 +64,7 @@ jobs:
         run: apt-get update -q && apt-get install -q -y --no-install-recommends bzip2 ca-certificates curl git maven openssl python3
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # earlier releases are built from the history
+          fetch-depth: 0 # the latest release is built from the history
           persist-credentials: false
       - uses: ./.github/actions/toolchain
       - uses: actions/setup-node@v5

@@ -5,7 +5,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
-import dev.quorate.types.ClusterVersion;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -52,7 +51,7 @@ final class ApiSurface {
     /// What the manuals teach since cluster version 4 in packages that are not API as a whole, or
     /// whose jars have no descriptor: appliers of metadata, recovery from Java, the reading of a
     /// replaced state, and tables.
-    private static final Pattern TAUGHT_SINCE_V4 =
+    private static final Pattern TAUGHT =
             Pattern.compile(
                     "(metadata\\.(CacheApplier|CatalogChange|CatalogHistory"
                             + "|CommittedEntry|DescriptorId|Founding|MetadataApplier"
@@ -97,15 +96,11 @@ final class ApiSurface {
     }
 
     /// The names of the API's own classes and of those that their signatures name.
-    static List<String> promised(JavaClasses build, int clusterVersion) {
-        Stream<JavaClass> taught =
-                build.stream()
-                        .filter(type -> clusterVersion >= ClusterVersion.V4 && isTaught(type));
+    static List<String> promised(JavaClasses build) {
+        Stream<JavaClass> taught = build.stream().filter(ApiSurface::isTaught);
         return Stream.concat(declared(build), taught)
                 .flatMap(type -> Stream.concat(Stream.of(type), namedBy(type)))
                 .map(JavaClass::getName)
-                // only a hidden method names it, and its released form holds a class of Helidon
-                .filter(name -> !name.equals(OURS + "admin.http.AdminServer$TlsListener"))
                 .distinct()
                 .sorted()
                 .toList();
@@ -120,7 +115,7 @@ final class ApiSurface {
     static boolean isTaught(JavaClass type) {
         return isOurs(type)
                 && isReachable(type)
-                && TAUGHT_SINCE_V4.matcher(shortName(type.getName())).matches();
+                && TAUGHT.matcher(shortName(type.getName())).matches();
     }
 
     /// Quorate's classes in the supertypes and the public and protected members of a class.

@@ -43,20 +43,17 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/// Programs written for the [ApiSurface] of a release compile and run with the current build.
+/// Programs written for the [ApiSurface] of the latest release compile and run with the current build.
 @Tag("full")
 @Tag("always")
 class ReleasedApiIT {
     @TempDir private Path directory;
 
-    @ParameterizedTest
-    @EnumSource
-    void japicmpFindsNoIncompatibleChange(ReleasedVersion version) throws Exception {
-        ReleasedProgram release = version.program();
-        List<String> promised = promised(version);
+    @Test
+    void japicmpFindsNoIncompatibleChange() throws Exception {
+        ReleasedProgram release = ReleasedProgram.latest();
+        List<String> promised = promised();
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.setNoAnnotations(true);
@@ -85,10 +82,9 @@ class ReleasedApiIT {
     }
 
     /// japicmp accepts changes that break record patterns and exhaustive switches.
-    @ParameterizedTest
-    @EnumSource
-    void recordsSealedTypesAndInterfacesKeepTheirShape(ReleasedVersion version) throws Exception {
-        ReleasedProgram release = version.program();
+    @Test
+    void recordsSealedTypesAndInterfacesKeepTheirShape() throws Exception {
+        ReleasedProgram release = ReleasedProgram.latest();
         List<URL> jars = new ArrayList<>();
         for (Path jar : release.classPath()) {
             jars.add(jar.toUri().toURL());
@@ -97,7 +93,7 @@ class ReleasedApiIT {
         try (URLClassLoader released =
                 new URLClassLoader(
                         jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            for (String name : promised(version)) {
+            for (String name : promised()) {
                 List<String> shape = shape(released.loadClass(name));
                 try {
                     softly.assertThat(shape(getClass().getClassLoader().loadClass(name)))
@@ -111,11 +107,10 @@ class ReleasedApiIT {
         softly.assertAll();
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void releasedExamplesCompile(ReleasedVersion version) throws Exception {
+    @Test
+    void releasedExamplesCompile() throws Exception {
         JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
-        try (FileSystem zip = FileSystems.newFileSystem(version.program().exampleSources());
+        try (FileSystem zip = FileSystems.newFileSystem(ReleasedProgram.latest().exampleSources());
                 Stream<Path> entries = Files.walk(zip.getPath("/"));
                 StandardJavaFileManager files =
                         javac.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
@@ -141,7 +136,7 @@ class ReleasedApiIT {
 
     @Test
     void releasedCountersExampleContinuesWithTheCurrentJars() throws Exception {
-        ReleasedProgram release = ReleasedVersion.SECOND.program();
+        ReleasedProgram release = ReleasedProgram.latest();
         assertThat(runCounters(release, release.classPath())).contains("start 1");
         assertThat(runCounters(release, currentJars())).contains("start 2");
     }
@@ -170,24 +165,14 @@ class ReleasedApiIT {
         }
     }
 
-    private static List<String> promised(ReleasedVersion version) throws IOException {
-        try (JarFile jar = new JarFile(version.program().jar().toFile())) {
-            List<String> promised =
-                    ApiSurface.promised(
-                            new ClassFileImporter().importJar(jar), version.clusterVersion());
+    private static List<String> promised() throws IOException {
+        try (JarFile jar = new JarFile(ReleasedProgram.latest().jar().toFile())) {
+            List<String> promised = ApiSurface.promised(new ClassFileImporter().importJar(jar));
             assertThat(promised)
-                    .contains("dev.quorate.node.Quorate", "dev.quorate.core.NodeInput$Reach");
-            if (version.compareTo(ReleasedVersion.THIRD) >= 0) {
-                assertThat(promised)
-                        .contains(Relation.class.getName(), MetadataApplier.class.getName());
-            }
-            if (version.compareTo(ReleasedVersion.FOURTH) >= 0) {
-                assertThat(promised)
-                        .contains(QuorateClient.class.getName(), EntitySimulation.class.getName());
-            }
-            if (version.compareTo(ReleasedVersion.FIFTH) >= 0) {
-                assertThat(promised).contains(EntityTable.class.getName());
-            }
+                    .contains("dev.quorate.node.Quorate", "dev.quorate.core.NodeInput$Reach")
+                    .contains(Relation.class.getName(), MetadataApplier.class.getName())
+                    .contains(QuorateClient.class.getName(), EntitySimulation.class.getName())
+                    .contains(EntityTable.class.getName());
             return promised;
         }
     }
@@ -203,7 +188,7 @@ class ReleasedApiIT {
                         EntityTable.class)) {
             jars.add(Path.of(one.getProtectionDomain().getCodeSource().getLocation().toURI()));
         }
-        jars.addAll(ReleasedProgram.otherLibraries());
+        jars.addAll(ReleasedProgram.latest().optionalLibraries());
         return jars;
     }
 

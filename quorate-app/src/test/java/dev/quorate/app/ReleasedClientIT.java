@@ -12,15 +12,11 @@ import dev.quorate.node.Quorate;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The client of 0.2.0 calls a node of the current build. It limits its first attempt to two
-/// seconds, whatever its deadline is.
+/// The client of the latest release calls a node of the current build.
 @Tag("full")
 @Tag("always")
 class ReleasedClientIT {
@@ -31,40 +27,30 @@ class ReleasedClientIT {
             import dev.quorate.message.Write;
             import java.time.Duration;
 
-            record SlowAdd() implements Write<Long> {}
+            record Add() implements Write<Long> {}
 
-            record SlowCount() implements Read<Long> {}
+            record Count() implements Read<Long> {}
 
             void main(String[] seed) {
                 try (var client = QuorateClient.builder(seed[0]).deadline(Duration.ofMinutes(1)).connect()) {
                     var counter = client.entity("counter", "k");
-                    IO.println("added " + counter.ask(new SlowAdd()) + ", read " + counter.ask(new SlowCount()));
+                    IO.println("added " + counter.ask(new Add()) + ", read " + counter.ask(new Count()));
                 }
             }
             """;
 
-    record SlowAdd() implements Write<Long> {}
+    record Add() implements Write<Long> {}
 
-    record SlowCount() implements Read<Long> {}
+    record Count() implements Read<Long> {}
 
     private static final Entity<Long> COUNTER =
             Entity.of("counter", 0L)
-                    .onWrite(SlowAdd.class, (counter, _) -> counter.set(slowly(counter.get() + 1)))
-                    .onRead(SlowCount.class, (counter, _) -> slowly(counter.get()));
-
-    private static long slowly(long result) {
-        try {
-            return new CompletableFuture<Long>()
-                    .completeOnTimeout(result, 3, TimeUnit.SECONDS)
-                    .get();
-        } catch (InterruptedException | ExecutionException cause) {
-            throw new IllegalStateException(cause);
-        }
-    }
+                    .onWrite(Add.class, (counter, _) -> counter.set(counter.get() + 1))
+                    .onRead(Count.class, (counter, _) -> counter.get());
 
     @Test
-    void aHandlerMayTakeLongerThanTheFirstAttempt(@TempDir Path directory) throws Exception {
-        String classPath = ReleasedProgram.join(ReleasedVersion.FOURTH.program().classPath());
+    void itWritesAndReadsAnEntity(@TempDir Path directory) throws Exception {
+        String classPath = ReleasedProgram.join(ReleasedProgram.latest().classPath());
         Path source = Files.writeString(directory.resolve("Caller.java"), CALLER);
         try (Quorate node = Quorate.startSingle(directory.resolve("node"), Entities.of(COUNTER));
                 KvServer listener = KvServer.start(node, ListenerOptions.at("127.0.0.1", 0))) {

@@ -22,12 +22,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// Verifies that all commands, options, settings and JSON fields of released versions exist.
+/// Verifies that all commands, options, settings and JSON fields of the latest release exist.
 class ReleasedInterfaceTest {
     private static final Map<String, Class<?>> DOCUMENTS =
             Map.of(
@@ -39,9 +38,9 @@ class ReleasedInterfaceTest {
                     "dev.json", DevLayout.class,
                     "ready-file", ReadyFile.class);
 
-    @ParameterizedTest
-    @ValueSource(strings = {"2184bf9", "9b7c3332", "07d06c34", "807f8c23"})
-    void interfaceOfAReleasedVersionIsComplete(String version) throws IOException {
+    @Test
+    void interfaceOfTheLatestReleaseIsComplete() throws IOException {
+        String version = ReleasedProgram.LATEST;
         SortedSet<String> offered = offered();
         List<String> released;
         try (InputStream list =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.app.cluster.NodeProcess;
+import dev.quorate.types.ClusterVersion;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -15,12 +16,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The program of a release, built from git history, with the libraries of the current build.
+/// The program of a release, built from git history, with its own libraries.
 final class ReleasedProgram {
+    /// The commit of the latest release, 0.4.0.
+    static final String LATEST = "807f8c23";
+
+    /// The newest cluster version that the latest release supports.
+    static final int CLUSTER_VERSION = ClusterVersion.V7;
+
     private final Path home;
 
     private ReleasedProgram(Path home) {
         this.home = home;
+    }
+
+    static ReleasedProgram latest() throws IOException {
+        return build(LATEST);
     }
 
     /// Builds a commit into `target/released`, unless an earlier run has.
@@ -59,14 +70,18 @@ final class ReleasedProgram {
     /// The release's classes and the third-party libraries.
     List<Path> classPath() throws IOException {
         List<Path> jars = new ArrayList<>(List.of(jar()));
-        currentJars().stream().filter(jar -> !isOwn(jar)).forEach(jars::add);
-        jars.addAll(otherLibraries());
+        jars.addAll(jarsIn("lib"));
+        jars.addAll(optionalLibraries());
         return jars;
     }
 
-    /// Libraries that the current program lacks: those of earlier releases, and of tables.
-    static List<Path> otherLibraries() throws IOException {
-        try (Stream<Path> jars = Files.list(Path.of("target", "released-lib").toAbsolutePath())) {
+    /// The libraries of tables and of the examples, which the `quorate` command does not need.
+    List<Path> optionalLibraries() throws IOException {
+        return jarsIn("optional");
+    }
+
+    private List<Path> jarsIn(String directory) throws IOException {
+        try (Stream<Path> jars = Files.list(home.resolve(directory))) {
             return jars.sorted().toList();
         }
     }
@@ -84,11 +99,14 @@ final class ReleasedProgram {
                 directory, command("start", "--quiet", "--dir", directory.toString()));
     }
 
-    /// The command line of the current build, with this program in place of its classes.
+    /// The command line of the current build, with this program in place of its classes and libraries.
     List<String> command(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(JavaCommand.of(arguments));
         // belongs to the current classes
         command.removeIf(option -> option.startsWith("-XX:AOTCache="));
+        String natives = "-Djava.library.path=";
+        command.replaceAll(
+                option -> option.startsWith(natives) ? natives + home.resolve("native") : option);
         command.set(command.indexOf("-cp") + 1, join(classPath()));
         return command;
     }

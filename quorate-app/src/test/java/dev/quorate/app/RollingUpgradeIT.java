@@ -30,18 +30,13 @@ class RollingUpgradeIT {
 
     @Test
     void nothingIsLostAndNodesCanReturnUntilTheUpgradeIsFinalized() throws Exception {
-        upgradeFrom(ReleasedVersion.latest(), directory);
-    }
-
-    static void upgradeFrom(ReleasedVersion release, Path directory) throws Exception {
+        ReleasedProgram release = ReleasedProgram.latest();
         try (Fleet fleet =
-                new Fleet(directory, release.program(), "--groups", Integer.toString(GROUPS))) {
+                new Fleet(directory, release, "--groups", Integer.toString(GROUPS))) {
             List<String> plain = new ArrayList<>();
             for (int i = 1; i <= Fleet.NODES; i++) {
-                if (release != ReleasedVersion.FIRST) {
-                    plain.add(fleet.addPlainPort(i));
-                }
-                fleet.launch(i, release.program());
+                plain.add(fleet.addPlainPort(i));
+                fleet.launch(i, release);
             }
             for (int i = 1; i <= Fleet.NODES; i++) {
                 fleet.awaitReady(i);
@@ -50,15 +45,11 @@ class RollingUpgradeIT {
             try (RedisClusterClient jedis = Clusters.jedis(fleet.ready());
                     Load load = new Load(jedis, "upgrade:", 4);
                     RedisBank bank = new RedisBank()) {
-                // transfers between slots are refused below cluster version 4
                 plain.forEach(port -> bank.start(RedisBank.Role.MULTI, port));
                 bank.awaitMore(3);
                 load.awaitMore(100);
-                upgradeEachNode(fleet, load, release);
+                upgradeEachNode(fleet, load);
                 returnAndUpgradeAgain(fleet, load, release);
-                if (release.clusterVersion() < ClusterVersion.V4) {
-                    assertThat(fleet.run(1, "check").errors()).contains("finalize the upgrade");
-                }
                 assertThat(upgrade(fleet, "finalize")).contains("older builds are refused");
                 load.awaitMore(100);
                 verifyEachNode(fleet, load);
@@ -73,30 +64,27 @@ class RollingUpgradeIT {
         }
     }
 
-    private static void upgradeEachNode(Fleet fleet, Load load, ReleasedVersion release)
-            throws Exception {
+    private static void upgradeEachNode(Fleet fleet, Load load) throws Exception {
         restart(fleet, load, 1);
         assertThat(upgrade(fleet, "mode", "manual")).contains("manual");
         restart(fleet, load, 2);
         assertThat(upgrade(fleet, "status"))
                 .contains(
                         "The cluster uses version "
-                                + release.clusterVersion()
+                                + ReleasedProgram.CLUSTER_VERSION
                                 + ". Some nodes support more");
         restart(fleet, load, 3);
         awaitStatus(fleet, "each can return to its previous build");
     }
 
-    private static void returnAndUpgradeAgain(Fleet fleet, Load load, ReleasedVersion release)
+    private static void returnAndUpgradeAgain(Fleet fleet, Load load, ReleasedProgram release)
             throws Exception {
         fleet.stop(3);
-        fleet.launch(3, release.program());
+        fleet.launch(3, release);
         fleet.awaitReady(3);
         awaitStatus(fleet, "Some nodes support more");
         load.awaitMore(100);
-        if (release.clusterVersion() >= ClusterVersion.V4) {
-            fleet.run(1, "check").expect(0);
-        }
+        fleet.run(1, "check").expect(0);
         print("node 3 has returned to the released build; " + load.describe());
         assertThat(upgrade(fleet, "finalize"))
                 .contains("cannot be finalized while [n3]")
@@ -125,7 +113,7 @@ class RollingUpgradeIT {
         print("each node has everything; " + load.describe());
     }
 
-    private static void verifyThatTheReleasedBuildIsRefused(Fleet fleet, ReleasedVersion release)
+    private static void verifyThatTheReleasedBuildIsRefused(Fleet fleet, ReleasedProgram release)
             throws Exception {
         Path catalog = new NodeDirectory(fleet.home(3)).catalog();
         await("node 3 has saved the cluster version")
@@ -133,18 +121,10 @@ class RollingUpgradeIT {
                 .until(() ->
                         ClusterCatalog.load(catalog).clusterVersion() == ClusterVersion.LATEST);
         fleet.stop(3);
-        fleet.launch(3, release.program());
+        fleet.launch(3, release);
         assertThat(fleet.endsWithin(3, TIMEOUT)).isTrue();
-        String refusal =
-                switch (release) {
-                    case FIRST ->
-                            "catalog has format "
-                                    + ClusterVersion.LATEST
-                                    + "; this build reads format 1";
-                    case SECOND, THIRD, FOURTH, FIFTH, SIXTH ->
-                            "the cluster was upgraded to " + ClusterVersion.LATEST;
-                };
-        assertThat(fleet.lastOutput(3)).contains(refusal);
+        assertThat(fleet.lastOutput(3))
+                .contains("the cluster was upgraded to " + ClusterVersion.LATEST);
     }
 
     private static void awaitStatus(Fleet fleet, String sentence) {

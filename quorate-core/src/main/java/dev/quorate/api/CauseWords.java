@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// between nodes, decisions of group 0, stored answers of services, and [Outcome.Unknown]. Nodes of
 /// 0.4.0 write and read the same words, so these never change; the rest of a sentence may.
 ///
-/// Whoever creates a rejection with a cause puts its words into the sentence. Whoever handles one
-/// asks [Rejected#cause].
+/// Code that creates a rejection with a cause puts its words into the sentence. Code that handles
+/// one reads [Rejected#cause].
 ///
 /// @hidden
 public final class CauseWords {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.metadata.EmptyStandby;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.RaftMessage.AppendRequest;
 import dev.quorate.types.Bytes;
@@ -282,6 +283,38 @@ class PeerCodecTest {
             byte[] longer = Arrays.copyOfRange(framed, 4, framed.length + 1);
             assertThat(refusalOf(longer)).as(name).isNull();
         }
+    }
+
+    @Test
+    void aReadAtALogTimeFromANodeOfTheLastReleaseIsRefused() {
+        byte[] frame =
+                encode(
+                        new PeerMessage.Forward(
+                                7,
+                                new GroupId(1),
+                                PeerMessage.RequestKind.READ,
+                                new ReadLevel.Bounded(9),
+                                1_000,
+                                Bytes.EMPTY));
+        // the level precedes its microseconds and the length of the payload
+        frame[frame.length - Integer.BYTES - Long.BYTES - 1] = 5;
+
+        assertThat(refusalOf(Arrays.copyOfRange(frame, Integer.BYTES, frame.length)))
+                .isEqualTo(
+                        new PeerMessage.Answer(
+                                7,
+                                new Outcome.Rejected(
+                                        Outcome.Code.INVALID,
+                                        Outcome.Retry.NEVER,
+                                        null,
+                                        "the frame was rejected: unknown read level 5")));
+    }
+
+    @Test
+    void aRejectionKeepsItsCause() {
+        PeerMessage answer = new PeerMessage.Answer(7, new EmptyStandby().rejection());
+
+        assertThat(decode(encode(answer))).isEqualTo(answer);
     }
 
     private static PeerMessage refusalOf(byte[] frame) {

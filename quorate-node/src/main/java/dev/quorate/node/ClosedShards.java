@@ -152,4 +152,9 @@ public final class ClosedShards {
                         new ForGroup(Objects.requireNonNull(routing.groupOf(step.vshard())), step))
                 .toList();
     }
+
+    /// The number of a vShard's last piece.
+    private long pieces(VShardId vshard) {
+        return sentPieces[vshard.value()];
+    }
 }

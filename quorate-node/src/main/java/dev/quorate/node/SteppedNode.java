@@ -192,12 +192,12 @@ public final class SteppedNode implements Cluster {
         return zero.view();
     }
 
-    /// See [Quorate#wholeState].
+    /// See [WholeState#of].
     public WholeState wholeState() {
         return new WholeState(gateway, zero, shards);
     }
 
-    /// See [Quorate#restore].
+    /// See [StateRestore#of].
     public StateRestore restore() {
         return new StateRestore(gateway, zero, wholeState(), vshards, entities, versions);
     }

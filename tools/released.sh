@@ -5,7 +5,7 @@
 #   lib, native    the third-party libraries of the command, in the release's versions
 #   optional       the further libraries of tables and of the examples
 #   examples.jar   the examples
-#   examples.zip   their sources
+#   sources.zip    the Java sources of all modules
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 commit=${1:?usage: tools/released.sh COMMIT}
@@ -32,6 +32,7 @@ partial=$release.$$
 trap 'rm -rf "$work" "$partial"' EXIT
 mkdir -p "$partial"/{lib,optional} "$work/classes"
 git archive "$hash" | tar -xf - -C "$work"
+git archive --format=zip --output="$partial/sources.zip" "$hash" '*.java'
 cd "$work"
 # without tests, lints, packages and the class cache
 mvn -q -B -Dfast -Dexec.skip -Dmaven.test.skip -Dspotless.check.skip -pl quorate-app,examples -am package >&2 ||
@@ -51,7 +52,6 @@ done
 cp -r quorate-app/target/native "$partial"
 "$JAVA_HOME/bin/jar" --create --no-compress --file "$partial/program.jar" -C classes .
 "$JAVA_HOME/bin/jar" --create --no-compress --file "$partial/examples.jar" -C examples/target/classes .
-"$JAVA_HOME/bin/jar" --create --no-manifest --file "$partial/examples.zip" -C examples/src/main/java .
 # a rename, so that an interrupted build is never reused
 [ -d "$release" ] || mv "$partial" "$release"
 echo "$release"

@@ -1,5 +1,8 @@
 package dev.quorate.app;
 
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaMember;
+import java.util.function.Predicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -95,12 +98,15 @@ final class ApiSurface {
         return build.stream().filter(type -> isOurs(type) && isDeclared(type));
     }
 
-    /// The names of the API's own classes and of those that their signatures name.
-    static List<String> promised(JavaClasses build) {
+    /// The names of the API's own classes and of those that their signatures name, without the
+/// internal parts.
+static List<String> promised(JavaClasses build, InternalParts internal) {
         Stream<JavaClass> taught = build.stream().filter(ApiSurface::isTaught);
         return Stream.concat(declared(build), taught)
-                .flatMap(type -> Stream.concat(Stream.of(type), namedBy(type)))
-                .map(JavaClass::getName)
+                .filter(type -> !internal.hasClass(type.getName()))
+.flatMap(type -> Stream.concat(Stream.of(type), namedBy(type, member -> !isIn(internal, member))))
+.map(JavaClass::getName)
+.filter(name -> !internal.hasClass(name))
                 .distinct()
                 .sorted()
                 .toList();
@@ -120,16 +126,20 @@ final class ApiSurface {
 
     /// Quorate's classes in the supertypes and the public and protected members of a class.
     static Stream<JavaClass> namedBy(JavaClass type) {
+return namedBy(type, _ -> true);
+}
+
+private static Stream<JavaClass> namedBy(JavaClass type, Predicate<JavaMember> counts) {
         List<JavaType> header = new ArrayList<>(type.getInterfaces());
         type.getSuperclass().ifPresent(header::add);
         header.addAll(type.getTypeParameters());
         Set<JavaClass> named = new HashSet<>();
         header.forEach(part -> named.addAll(part.getAllInvolvedRawTypes()));
         type.getMembers().stream()
-                .filter(ApiSurface::isVisible)
+                .filter(ApiSurface::isVisible).filter(counts)
                 .forEach(member -> named.addAll(member.getAllInvolvedRawTypes()));
         type.getCodeUnits().stream()
-                .filter(ApiSurface::isVisible)
+                .filter(ApiSurface::isVisible).filter(counts)
                 .forEach(member -> named.addAll(member.getExceptionTypes()));
         return named.stream().filter(one -> isOurs(one) && isVisible(one));
     }
@@ -163,4 +173,8 @@ final class ApiSurface {
         return modifiers.contains(JavaModifier.PUBLIC)
                 || modifiers.contains(JavaModifier.PROTECTED);
     }
+
+private static boolean isIn(InternalParts internal, JavaMember member) {
+return internal.hasMember(member.getOwner().getName(), member.getName(), member instanceof JavaCodeUnit code ? code.getRawParameterTypes().size() : InternalParts.FIELD);
+}
 }

@@ -2,6 +2,13 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import japicmp.model.JApiChangeStatus;
+import java.util.TreeSet;
+import java.util.SortedSet;
+import java.io.InputStream;
+import java.io.File;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.quorate.client.QuorateClient;
 import dev.quorate.indexes.EntityTable;
@@ -44,16 +51,50 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Programs written for the [ApiSurface] of the latest release compile and run with the current build.
+/// A program that follows the manual of the latest release, and uses nothing deprecated, compiles
+/// and runs with the current build.
+///
+/// The manual's code is that of the examples. Beyond that, the whole [ApiSurface] of the release is
+/// unchanged, except for its [InternalParts] and the changes that `released/api-changes.txt` lists.
 @Tag("full")
 @Tag("always")
 class ReleasedApiIT {
     @TempDir private Path directory;
 
-    @Test
-    void japicmpFindsNoIncompatibleChange() throws Exception {
-        ReleasedProgram release = ReleasedProgram.latest();
-        List<String> promised = promised();
+private FileSystem sources;
+private InternalParts internal;
+
+@BeforeEach
+void openSources() throws IOException {
+sources = FileSystems.newFileSystem(ReleasedProgram.latest().sources());
+}
+
+@AfterEach
+void closeSources() throws IOException {
+sources.close();
+}
+
+private List<Path> sourcesIn(String directories) throws IOException {
+try (Stream<Path> files = Files.walk(sources.getPath("/"))) {
+return files.filter(file -> file.toString().matches(directories + "/java/dev/.*\\.java")).toList();
+}
+}
+
+@Test
+void theApiHasOnlyTheListedChanges() throws Exception {
+internal = new InternalParts(sourcesIn("/quorate-[^/]*/src/main"));
+List<String> promised = promised();
+SortedSet<String> changes = new TreeSet<>(foundByJapicmp(promised));
+changes.addAll(changedShapes(promised));
+
+try (InputStream list = getClass().getResourceAsStream("/released/api-changes.txt")) {
+assertThat(changes.stream().map(ApiSurface::shortName)).containsExactlyInAnyOrderElementsOf(
+new String(list.readAllBytes(), StandardCharsets.UTF_8).lines().filter(line -> !line.isEmpty() && !line.startsWith("#")).toList());
+}
+}
+
+private List<String> foundByJapicmp(List<String> promised) throws Exception {
+ReleasedProgram release = ReleasedProgram.latest();
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.setNoAnnotations(true);
@@ -78,45 +119,44 @@ class ReleasedApiIT {
                                 .toList();
 
         assertThat(compared).hasSameSizeAs(promised);
-        assertThat(compared.stream().flatMap(ReleasedApiIT::breaks)).isEmpty();
+        return compared.stream().flatMap(this::breaks).toList();
     }
 
     /// japicmp accepts changes that break record patterns and exhaustive switches.
-    @Test
-    void recordsSealedTypesAndInterfacesKeepTheirShape() throws Exception {
+    private List<String> changedShapes(List<String> promised) throws Exception {
         ReleasedProgram release = ReleasedProgram.latest();
         List<URL> jars = new ArrayList<>();
         for (Path jar : release.classPath()) {
             jars.add(jar.toUri().toURL());
         }
-        SoftAssertions softly = new SoftAssertions();
+        List<String> changes = new ArrayList<>();
         try (URLClassLoader released =
                 new URLClassLoader(
                         jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            for (String name : promised()) {
+            for (String name : promised) {
                 List<String> shape = shape(released.loadClass(name));
                 try {
-                    softly.assertThat(shape(getClass().getClassLoader().loadClass(name)))
-                            .as(name)
-                            .containsAll(shape);
-                } catch (ClassNotFoundException e) {
-                    softly.fail(name + " is gone");
-                }
-            }
-        }
-        softly.assertAll();
+List<String> present = shape(getClass().getClassLoader().loadClass(name));
+shape.stream().filter(part -> !present.contains(part)).forEach(part -> changes.add(name + ": other " + part.substring(0, part.indexOf(" ["))));
+} catch (ClassNotFoundException _) {
+changes.add(name + ": CLASS_REMOVED");
+}
+}
+}
+return changes;
     }
 
     @Test
-    void releasedExamplesCompile() throws Exception {
+    void releasedExamplesAndTheirTestsCompile() throws Exception {
         JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
-        try (FileSystem zip = FileSystems.newFileSystem(ReleasedProgram.latest().exampleSources());
-                Stream<Path> entries = Files.walk(zip.getPath("/"));
+        try (
                 StandardJavaFileManager files =
                         javac.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
-            files.setLocationFromPaths(StandardLocation.CLASS_PATH, currentJars());
+            List<Path> classPath = currentJars();
+// for the libraries of tests
+Pattern.compile(File.pathSeparator).splitAsStream(System.getProperty("java.class.path")).map(Path::of).forEach(classPath::add);
+files.setLocationFromPaths(StandardLocation.CLASS_PATH, classPath);
             files.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(directory));
-            List<Path> sources = entries.filter(Files::isRegularFile).toList();
             StringWriter errors = new StringWriter();
 
             boolean isCompiled =
@@ -126,7 +166,7 @@ class ReleasedApiIT {
                                     null,
                                     List.of("-proc:none"),
                                     null,
-                                    files.getJavaFileObjectsFromPaths(sources))
+                                    files.getJavaFileObjectsFromPaths(sourcesIn("/examples/src/(main|test)")))
                             .call();
 
             assertThat(isCompiled).as("%s", errors).isTrue();
@@ -165,9 +205,9 @@ class ReleasedApiIT {
         }
     }
 
-    private static List<String> promised() throws IOException {
+    private List<String> promised() throws IOException {
         try (JarFile jar = new JarFile(ReleasedProgram.latest().jar().toFile())) {
-            List<String> promised = ApiSurface.promised(new ClassFileImporter().importJar(jar));
+            List<String> promised = ApiSurface.promised(new ClassFileImporter().importJar(jar), internal);
             assertThat(promised)
                     .contains("dev.quorate.node.Quorate", "dev.quorate.core.NodeInput$Reach")
                     .contains(Relation.class.getName(), MetadataApplier.class.getName())
@@ -196,8 +236,11 @@ class ReleasedApiIT {
         return new JApiCmpArchive(jar.toFile(), "0");
     }
 
-    private static Stream<String> breaks(JApiClass type) {
-        String name = type.getFullyQualifiedName();
+    private Stream<String> breaks(JApiClass type) {
+String name = type.getFullyQualifiedName();
+if (type.getChangeStatus() == JApiChangeStatus.REMOVED) {
+return breaks(name, type);
+}
         return Stream.of(
                         breaks(name, type),
                         breaks(name, type.getSuperclass()),
@@ -208,10 +251,12 @@ class ReleasedApiIT {
                                                 one)),
                         type.getFields().stream()
                                 .filter(ReleasedApiIT::wasVisibleOrIsNew)
-                                .flatMap(one -> breaks(name + "." + one.getName(), one)),
+                                .filter(one -> !internal.hasMember(name, one.getName(), InternalParts.FIELD))
+.flatMap(one -> breaks(name + "." + one.getName(), one)),
                         Stream.concat(type.getConstructors().stream(), type.getMethods().stream())
                                 .filter(ReleasedApiIT::wasVisibleOrIsNew)
-                                .flatMap(one -> memberBreaks(name, one)))
+                                .filter(one -> !isInternal(name, one))
+.flatMap(one -> memberBreaks(name, one)))
                 .flatMap(found -> found);
     }
 
@@ -221,7 +266,11 @@ class ReleasedApiIT {
                 .map(change -> name + ": " + change.getType());
     }
 
-    private static Stream<String> memberBreaks(String type, JApiBehavior member) {
+    private boolean isInternal(String type, JApiBehavior member) {
+return internal.hasMember(type, member instanceof JApiMethod ? member.getName() : InternalParts.CONSTRUCTOR, member.getParameters().size());
+}
+
+private static Stream<String> memberBreaks(String type, JApiBehavior member) {
         String name =
                 type
                         + "."
@@ -242,14 +291,13 @@ class ReleasedApiIT {
     }
 
     /// The lists of a type to which nothing may be added.
-    private static List<String> shape(Class<?> type) {
+    private List<String> shape(Class<?> type) {
         List<String> shape = new ArrayList<>();
         if (type.isSealed()) {
             shape.add(
                     "permits "
                             + Stream.of(type.getPermittedSubclasses())
-                                    .map(Class::getName)
-                                    .sorted()
+                                    .map(Class::getName).filter(name -> !internal.hasClass(name)).sorted()
                                     .toList());
         } else if (type.isInterface()) {
             shape.add(

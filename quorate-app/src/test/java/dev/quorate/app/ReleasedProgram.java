@@ -63,8 +63,8 @@ final class ReleasedProgram {
         return home.resolve("examples.jar");
     }
 
-    Path exampleSources() {
-        return home.resolve("examples.zip");
+    Path sources() {
+return home.resolve("sources.zip");
     }
 
     /// The release's classes and the third-party libraries.

@@ -13,19 +13,10 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <aeron.version>1.51.0</aeron.version>
     <curator.version>5.9.0</curator.version>
     <grpc.version>1.86.0</grpc.version>
-    <hazelcast.version>5.7.0</hazelcast.version>
-    <ignite.version>3.1.0</ignite.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <jraft.version>1.4.1</jraft.version>
-    <ratis.version>3.3.0</ratis.version>
     <zookeeper.version>3.10.0</zookeeper.version>
-    <!-- the version that SOFAJRaft uses -->
-    <rocksdb.version>8.8.1</rocksdb.version>
-    <!-- Aeron's buffers -->
-    <surefire.args>-Xmx1g --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</surefire.args>
   </properties>
 
   <dependencies>
@@ -58,6 +49,13 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>io.dropwizard.metrics</groupId>
+      <artifactId>metrics-core</artifactId>
+      <version>4.2.40</version>
+      <!-- the same -->
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>quorate-node</artifactId>
     </dependency>
@@ -75,35 +73,8 @@
       <artifactId>quorate-sim</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.hazelcast</groupId>
-      <artifactId>hazelcast</artifactId>
-      <version>${hazelcast.version}</version>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.trino.tpch</groupId>
-      <artifactId>tpch</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.duckdb</groupId>
-      <artifactId>duckdb_jdbc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.jgrapht</groupId>
-      <artifactId>jgrapht-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.alipay.sofa</groupId>
-      <artifactId>jraft-core</artifactId>
-      <version>${jraft.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.aeron</groupId>
-      <artifactId>aeron-all</artifactId>
-      <version>${aeron.version}</version>
     </dependency>
     <dependency>
       <!-- etcd's messages; the client itself needs an older Netty than Quorate -->
@@ -119,26 +90,6 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
       <version>${grpc.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ignite</groupId>
-      <artifactId>ignite-client</artifactId>
-      <version>${ignite.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-      <version>${ratis.version}</version>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>

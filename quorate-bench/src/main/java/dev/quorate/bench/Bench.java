@@ -38,8 +38,7 @@ import picocli.CommandLine.Spec;
 public final class Bench implements Callable<Integer> {
     private static final List<String> PROCESS_PEERS =
             List.of("redis", "redis-chain", "valkey", "etcd");
-    private static final List<String> EMBEDDED_PEERS =
-            List.of("yardstick", "jraft", "ratis", "aeron", "etcd");
+    private static final List<String> EMBEDDED_PEERS = List.of("yardstick", "etcd");
     private static final int ETHERNET_MTU_BYTES = 1_500;
     private static final String PROCESSES =
             "three node processes and the load on one machine; %s; mutual TLS; a write is"
@@ -169,7 +168,7 @@ public final class Bench implements Callable<Integer> {
             description =
                     "Other systems to measure in the same run: redis (alone and as a chain),"
                         + " redis-chain, valkey (two replicas and WAITAOF), etcd; with --embedded"
-                        + " yardstick, jraft, ratis, aeron, etcd.")
+                        + " yardstick, etcd.")
     private List<String> peers = List.of();
 
     @Option(

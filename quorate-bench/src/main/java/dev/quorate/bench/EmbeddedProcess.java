@@ -30,8 +30,6 @@ record EmbeddedProcess(
     /// Until the JIT compiler has compiled the frequent code.
     private static final Duration WARM_UP = Duration.ofSeconds(30);
 
-    private static final List<String> ONE_GROUP = List.of("aeron", "etcd");
-
     /// Requests of a workload that the process is given, and repeats.
     private static final int TRACE_REQUESTS = 1 << 20;
 
@@ -55,13 +53,7 @@ record EmbeddedProcess(
 
     @Override
     public boolean hasOneGroup() {
-        return ONE_GROUP.contains(kind);
-    }
-
-    /// Aeron polls, and each group of Ratis and SOFAJRaft sends heartbeats.
-    @Override
-    public boolean isBusyWhenIdle(int groups) {
-        return kind.equals("aeron") || (groups > 1 && List.of("jraft", "ratis").contains(kind));
+        return kind.equals("etcd");
     }
 
     @Override
@@ -95,7 +87,6 @@ record EmbeddedProcess(
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("--sun-misc-unsafe-memory-access=allow");
-        command.add("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED");
         command.add("-Xmx8g");
         command.add("-cp");
         command.add(

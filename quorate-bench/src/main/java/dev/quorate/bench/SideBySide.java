@@ -65,16 +65,7 @@ final class SideBySide {
     }
 
     void measure(List<Subject> subjects, int groups) throws IOException {
-        List<Subject> together =
-                subjects.stream().filter(one -> !one.isBusyWhenIdle(groups)).toList();
-        if (!together.isEmpty()) {
-            startAndMeasure(together, groups, new ArrayList<>());
-        }
-        for (Subject subject : subjects) {
-            if (subject.isBusyWhenIdle(groups)) {
-                startAndMeasure(List.of(subject), groups, new ArrayList<>());
-            }
-        }
+        startAndMeasure(subjects, groups, new ArrayList<>());
     }
 
     /// Starts the next system and calls itself, so that all are stopped whatever fails.

@@ -29,11 +29,6 @@ interface Subject {
         return false;
     }
 
-    /// Whether it uses so much CPU time without load that nothing else can be measured beside it.
-    default boolean isBusyWhenIdle(int groups) {
-        return false;
-    }
-
     /// Duration of its warm-up; empty for as long as it gets faster.
     ///
     /// @param asked by the user

@@ -35,15 +35,13 @@ public final class TransactionBench extends PlainPortBench {
                     "services",
                     List.of("uniform", "hot", "write", "snapshots"),
                     "etcd",
-                    List.of("uniform", "hot"),
-                    "ignite",
-                    List.of("uniform"));
+                    List.of("uniform", "hot"));
 
     @Option(
             names = "--peers",
             split = ",",
             description =
-                    "services (Quorate as a library), etcd, ignite, or none. Default: those that"
+                    "services (Quorate as a library), etcd, or none. Default: those that"
                             + " are installed.")
     private @Nullable List<String> peers;
 
@@ -78,7 +76,7 @@ public final class TransactionBench extends PlainPortBench {
                 Program.ETCD.require();
             } else if (!isInstalled(peer)) {
                 throw new CommandFailure(
-                        "--peers: \"%s\" is not available. There are services, etcd (on the PATH) and ignite (in IGNITE_HOME)."
+                        "--peers: \"%s\" is not available. There are services and etcd (on the PATH)."
                                 .formatted(peer));
             }
         }
@@ -94,11 +92,7 @@ public final class TransactionBench extends PlainPortBench {
     }
 
     private static boolean isInstalled(String peer) {
-        return switch (peer) {
-            case "etcd" -> Program.ETCD.isInstalled();
-            case "ignite" -> System.getenv("IGNITE_HOME") != null;
-            default -> peer.equals("services");
-        };
+        return peer.equals("etcd") ? Program.ETCD.isInstalled() : peer.equals("services");
     }
 
     @Override
@@ -177,8 +171,7 @@ public final class TransactionBench extends PlainPortBench {
                     Objects.requireNonNull(LOADS_OF_OTHERS.get(peer)).stream()
                             .map(load -> new Load(Load.LOOP, load, clients, clients))
                             .toList();
-            // only Ignite has a JIT compiler for each node
-            Duration warmUp = Duration.ofSeconds(warmUpSeconds / (peer.equals("ignite") ? 1 : 3));
+            Duration warmUp = Duration.ofSeconds(warmUpSeconds / 3);
             LoadPlan plan =
                     new LoadPlan(
                             loads,

@@ -77,7 +77,6 @@ final class TransactionGoals {
                 "the same two keys, against etcd",
                 rate("quorate", "hot") / rate("etcd", "hot"),
                 10);
-        atLeast("uniform transfers, against Ignite", uniform / rate("ignite", "uniform"), 2);
     }
 
     private double rate(String system, String load) {

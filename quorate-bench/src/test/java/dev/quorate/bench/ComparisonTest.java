@@ -29,28 +29,28 @@ class ComparisonTest {
                         List.of(
                                 measured("quorate", 1, 300),
                                 measured("quorate", 16, 200),
-                                measured("jraft", 1, 100),
-                                measured("jraft", 16, 50),
+                                measured("other", 1, 100),
+                                measured("other", 16, 50),
                                 measured("redis", 1, 400)));
 
         assertThat(result.get(0).ratios())
-                .containsExactly(entry("jraft", 3.0), entry("redis", 0.75));
+                .containsExactly(entry("other", 3.0), entry("redis", 0.75));
         Measurement many =
                 result.stream()
                         .filter(one -> one.system().equals("quorate") && one.groups() == 16)
                         .findFirst()
                         .orElseThrow();
-        assertThat(many.ratios()).containsExactly(entry("jraft", 4.0), entry("redis", 0.5));
+        assertThat(many.ratios()).containsExactly(entry("other", 4.0), entry("redis", 0.5));
     }
 
     @Test
     void theChartHasABarForEachSystem() {
         String svg =
                 ResultChart.svg(
-                        List.of(measured("quorate", 16, 12_345), measured("jraft", 16, 1_000)));
+                        List.of(measured("quorate", 16, 12_345), measured("other", 16, 1_000)));
 
         assertThat(svg)
-                .contains("WRITE, 64 in progress, 16 groups", ">quorate<", ">12,345/s<", ">jraft<");
+                .contains("WRITE, 64 in progress, 16 groups", ">quorate<", ">12,345/s<", ">other<");
     }
 
     @Test

@@ -33,30 +33,17 @@ public final class EmbeddedRun {
     enum Kind {
         QUORATE,
         YARDSTICK,
-        JRAFT,
-        RATIS,
-        AERON,
         ETCD,
-        SERVICES,
-        IGNITE;
+        SERVICES;
 
         /// Starts the system and waits until every group has a leader.
         PeerSystem start(Setup setup) throws IOException {
             return switch (this) {
                 case QUORATE -> QuorateSystem.start(setup);
                 case YARDSTICK -> Yardstick.start(setup);
-                case JRAFT -> JraftSystem.start(setup);
-                case RATIS -> RatisSystem.start(setup);
-                case AERON -> AeronSystem.start(setup);
                 case SERVICES -> new ServiceBank(setup);
-                case IGNITE -> new IgniteSystem(setup);
                 case ETCD -> EtcdSystem.start(setup);
             };
-        }
-
-        /// Whether the system has one group only.
-        boolean hasOneGroup() {
-            return this == AERON || this == ETCD;
         }
     }
 
@@ -86,7 +73,7 @@ public final class EmbeddedRun {
             new PrintWriter(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8)
                     .println(Throwables.getStackTraceAsString(failure));
         }
-        // some systems take minutes to close many groups
+        // the data is temporary, so there is no orderly shutdown
         killChildren();
         Runtime.getRuntime().halt(status);
     }

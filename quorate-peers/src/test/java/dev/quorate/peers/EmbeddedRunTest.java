@@ -22,13 +22,13 @@ class EmbeddedRunTest {
         everySystemAcknowledgesWrites(EmbeddedRun.Kind.QUORATE);
     }
 
-    /// Without etcd and Ignite, whose programs are no libraries.
+    /// Without etcd, which is a program of its own.
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"ETCD", "IGNITE"})
+            names = "ETCD")
     void everySystemAcknowledgesWrites(EmbeddedRun.Kind kind) throws Exception {
-        int groups = kind.hasOneGroup() ? 1 : 2;
+        int groups = 2;
         try (PeerSystem system = kind.start(new Setup(directory, groups))) {
             List<CompletableFuture<String>> writes = new ArrayList<>();
             for (int i = 0; i < 20; i++) {

@@ -41,11 +41,6 @@ record AlternatingRounds(Duration length, int count) {
         return new Medians(quantile(first, 0.5), quantile(second, 0.5));
     }
 
-    /// Calls per second.
-    static <T> RoundFigure rate(Supplier<T> call, Consumer<T> check) {
-        return length -> 1000 / Arrays.stream(millis(length, call, check)).average().orElseThrow();
-    }
-
     /// A quantile of the latency in milliseconds.
     static <T> RoundFigure latency(double quantile, Supplier<T> call, Consumer<T> check) {
         return length -> quantile(millis(length, call, check), quantile);
@@ -53,7 +48,7 @@ record AlternatingRounds(Duration length, int count) {
 
     /// Repeats a call, at least once, and returns its latencies. They exclude the check of the
     /// answer.
-    static <T> double[] millis(Duration length, Supplier<T> call, Consumer<T> check) {
+    private static <T> double[] millis(Duration length, Supplier<T> call, Consumer<T> check) {
         DoubleStream.Builder millis = DoubleStream.builder();
         long end = System.nanoTime() + length.toNanos();
         do {
@@ -80,13 +75,5 @@ record AlternatingRounds(Duration length, int count) {
                         "wrong answer: " + answer + " instead of " + expected);
             }
         };
-    }
-
-    /// Throws unless two numbers agree within a relative tolerance.
-    static void expectClose(String what, double answer, double expected, double tolerance) {
-        if (Double.isNaN(answer) || Math.abs(answer - expected) > tolerance * Math.abs(expected)) {
-            throw new IllegalStateException(
-                    "wrong " + what + ": " + answer + " instead of " + expected);
-        }
     }
 }

@@ -14,11 +14,9 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/// The server processes of one system. All get the same heap and garbage collector, and end when
-/// their standard input closes.
+/// The server processes of a benchmark. They end when their standard input closes.
 final class ChildJvms implements AutoCloseable {
     static final Duration START_LIMIT = Duration.ofMinutes(3);
 
@@ -39,11 +37,10 @@ final class ChildJvms implements AutoCloseable {
         this.directory = Files.createDirectories(directory);
     }
 
-    void start(Class<?> main, List<String> flags, List<String> arguments) throws IOException {
+    void start(Class<?> main, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(FLAGS);
-        command.addAll(flags);
         command.add("-D" + READY_FILE + "=" + readyFile(processes.size()));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(arguments);
@@ -71,15 +68,6 @@ final class ChildJvms implements AutoCloseable {
                 LockSupport.parkNanos(POLL.toNanos());
             }
         }
-    }
-
-    /// The CPU time of the children and this process so far.
-    long cpuNanos() {
-        return Stream.concat(
-                        processes.stream().map(Process::toHandle),
-                        Stream.of(ProcessHandle.current()))
-                .mapToLong(process -> process.info().totalCpuDuration().orElseThrow().toNanos())
-                .sum();
     }
 
     /// Runs in a child: starts its server, and halts at the end of the standard input. The data is

@@ -1,7 +1,6 @@
 package dev.quorate.peers.queries;
 
 import java.io.IOException;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -21,7 +20,7 @@ import picocli.CommandLine.Spec;
 /// Measures queries on three Quorate processes, and prints each figure beside its baseline.
 @Command(
         name = "quorate bench queries",
-        description = "Measures queries on three processes against other systems and baselines.",
+        description = "Measures queries on three processes against baselines.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:all required figures are met",
@@ -36,14 +35,10 @@ public final class QueryBench implements Callable<Integer> {
 
     /// The parts, in the order in which they run.
     enum BenchPart {
-        HAZELCAST,
         WRITES,
         GATHER,
         SCALE,
         HEDGING,
-        SEARCH,
-        GRAPH,
-        TPCH,
         BYTES
     }
 
@@ -113,7 +108,7 @@ public final class QueryBench implements Callable<Integer> {
                                             + Duration.ofNanos(System.nanoTime() - start)
                                                     .toSeconds()
                                             + " s");
-                } catch (IOException | SQLException | RuntimeException failure) {
+                } catch (IOException | RuntimeException failure) {
                     hasFailed = true;
                     LoggerFactory.getLogger(QueryBench.class).error("{} failed", name, failure);
                 }
@@ -127,19 +122,14 @@ public final class QueryBench implements Callable<Integer> {
         return lines.stream().allMatch(RatioLine::meetsRequirement) ? 0 : EXIT_MISSED;
     }
 
-    private List<RatioLine> run(BenchPart part, TableCluster cluster)
-            throws IOException, SQLException {
+    private List<RatioLine> run(BenchPart part, TableCluster cluster) throws IOException {
         AlternatingRounds timing = new AlternatingRounds(Duration.ofSeconds(seconds), rounds);
         return switch (part) {
-            case HAZELCAST -> HazelcastComparison.run(cluster, timing, rows);
             case WRITES -> WritesBesideQueries.run(cluster, timing, rows);
             case GATHER -> GatherLatency.againstRead(cluster, timing);
             case SCALE -> RowScaling.run(cluster, timing, rows);
             case HEDGING -> GatherLatency.againstUnhedged(cluster, timing);
-            case SEARCH -> SearchComparison.run(cluster, timing, rows / 20);
-            case GRAPH -> PageRankComparison.run(cluster, timing, rows / 5);
             case BYTES -> ResultSize.run(cluster, rows / 100);
-            case TPCH -> TpchComparison.run(cluster, timing, rows / 20e6);
         };
     }
 }

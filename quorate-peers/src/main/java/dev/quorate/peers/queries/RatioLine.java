@@ -23,18 +23,12 @@ record RatioLine(
         @Nullable RatioLimit required) {
     /// A limit of a ratio, and its text in the table.
     record RatioLimit(String text, Predicate<Medians> test) {
-        static final RatioLimit AHEAD = new RatioLimit("> 1", figures -> figures.ratio() > 1);
-
         /// For counts, which have no ratio if the baseline is 0.
         static final RatioLimit NONE =
                 new RatioLimit("none", figures -> figures.measured() + figures.baseline() == 0);
 
         static RatioLimit atMost(double most) {
             return new RatioLimit("<= " + number(most), figures -> figures.ratio() <= most);
-        }
-
-        static RatioLimit atLeast(double least) {
-            return new RatioLimit(">= " + number(least), figures -> figures.ratio() >= least);
         }
 
         String verdict(Medians figures) {

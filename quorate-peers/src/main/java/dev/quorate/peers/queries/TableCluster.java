@@ -26,14 +26,12 @@ final class TableCluster implements AutoCloseable {
 
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
-    private final Path directory;
     private final ChildJvms children;
     private final Quorate node;
     private final TableClient client;
     private final Map<Integer, SalesTable> sales = new HashMap<>();
 
     TableCluster(Path directory, int groups) throws IOException {
-        this.directory = directory;
         List<Founders.Founder> founders = new ArrayList<>();
         for (String address : ChildJvms.freeAddresses(NODES)) {
             founders.add(
@@ -48,10 +46,7 @@ final class TableCluster implements AutoCloseable {
         children = new ChildJvms(directory.resolve("quorate"));
         try {
             for (Founders.Founder founder : founders.subList(1, NODES)) {
-                children.start(
-                        TableCluster.class,
-                        List.of("--add-modules", "jdk.incubator.vector"),
-                        List.of(founder.directory().toString()));
+                children.start(TableCluster.class, List.of(founder.directory().toString()));
             }
             node = start(founders.getFirst().directory());
             children.awaitReady();
@@ -85,10 +80,6 @@ final class TableCluster implements AutoCloseable {
         return started;
     }
 
-    Path directory() {
-        return directory;
-    }
-
     Quorate node() {
         return node;
     }
@@ -102,12 +93,7 @@ final class TableCluster implements AutoCloseable {
         return node.queries().within(DEADLINE);
     }
 
-    /// The CPU time of all three processes so far.
-    long cpuNanos() {
-        return children.cpuNanos();
-    }
-
-    void load(Table table, Stream<Row> rows) {
+    private void load(Table table, Stream<Row> rows) {
         client.load(table, rows.iterator(), _ -> {});
     }
 

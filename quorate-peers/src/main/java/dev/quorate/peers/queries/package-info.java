@@ -1,4 +1,4 @@
-/// `quorate bench queries`: queries on three processes, against other systems and baselines.
+/// `quorate bench queries`: queries on three processes, against baselines.
 @NullMarked
 package dev.quorate.peers.queries;
 

@@ -63,7 +63,7 @@ final class TracingHeaders {
         } catch (IOException unreadable) {
             throw refused(file, "cannot be read by this user");
         } catch (IllegalArgumentException notText) {
-            throw refused(file, "is not text: save it as UTF-8");
+            throw refused(file, String.valueOf(notText.getMessage()));
         }
     }
 

@@ -219,15 +219,13 @@ class FencedLocksIT {
     }
 
     @Test
-    void aPasswordFileMayBeSavedByAnyEditorAndAWrongOneIsNamed() throws Exception {
+    void aPasswordFileMayHaveAByteOrderMarkAndAWrongOneIsNamed() throws Exception {
         try (Jedis redis = new Jedis(HostAndPort.from(plain()))) {
             redis.aclSetUser("cron", "on", ">sésame", "+@quorate", "~lock:cron");
         }
         String server = "redis://cron@" + plain();
-        for (Charset charset : List.of(UTF_8, StandardCharsets.UTF_16LE)) {
-            Files.writeString(directory.resolve("password"), "\uFEFFsésame\r\n", charset);
-            output(lock("cron", server, "--password-file", "password", "--", "true"), 0);
-        }
+        Files.writeString(directory.resolve("password"), "\uFEFFsésame\r\n");
+        output(lock("cron", server, "--password-file", "password", "--", "true"), 0);
         assertThat(
                         output(
                                         lock(

@@ -3,21 +3,23 @@ package dev.quorate.types;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Finds the secrets in the text of a file. Comments, banners and headers are public, so none of
-/// them may become a credential. Messages never contain the text, and continue the file's name.
+/// Finds the secrets in the text of a file. Apart from blank lines, a file has one of two forms:
+///
+/// - one line, which is a passphrase;
+/// - generated secrets, one on each line, and comments, which are lines that begin with `#`.
+///
+/// Everything else is refused. Headings, banners and the comments of other languages are public, so
+/// none of them may become a credential. Messages never contain the text, and continue the file's
+/// name.
 ///
 /// @hidden
 public final class SecretText {
-    private static final Pattern COMMENT =
-            Pattern.compile(
-                    "(?s)(#|//|;|--|::|/\\*|<!--|<[#?]|\\{#|\\(\\*|(?i:@?rem|dnl)\\s|[^\\p{L}\\p{N}\\s]+\\s|([=*~%!])\\2\\2).*|\\[.*]");
-    private static final Pattern BLOCK_COMMENT =
-            Pattern.compile(
-                    "(?ms)^\\h*(/\\*.*?\\*/|<!--.*?-->|<#.*?#>|\\{#.*?#}|\\(\\*.*?\\*\\))\\h*$");
+    /// How the comments of other languages begin. A quoted word is not among them.
+    private static final Pattern MARKER =
+            Pattern.compile("(?!['\"]\\p{L})[^\\p{L}\\p{N}]|(?i:rem|dnl)\\s");
+
     private static final Pattern BANNER = Pattern.compile("[^\\p{L}\\p{N}]+");
     private static final Pattern ARMOUR = Pattern.compile("-{4,} ?(BEGIN|END) .*");
-    private static final String DISABLED_ARMOUR =
-            "(?m)^.*(#|//|;|%|(?i:rem)\\h|(?<!-)--\\h)\\h*-----BEGIN .*";
     private static final Pattern SPACE = Pattern.compile("[\\s\\h\\u200B]");
     private static final Pattern WORDS = Pattern.compile("(\\p{L}{2,}+\\P{L}++){3}");
     private static final Pattern HEXADECIMAL =
@@ -29,6 +31,13 @@ public final class SecretText {
     /// Neighbours that are frequent in random text, and rare in words.
     private static final Pattern MIXED = Pattern.compile("(?=[a-z][A-Z]|[a-zA-Z]\\d|\\d[a-zA-Z])");
 
+    /// An object in a block comment, or its first line after the marker of a comment. Parsers of PEM
+    /// skip all text around objects, and would find these.
+    private static final Pattern DISABLED_PEM =
+            Pattern.compile(
+                    "(?m)^\\h*(?s:/\\*.*?\\*/|<!--.*?-->|<#.*?#>|\\{#.*?#}|\\(\\*.*?\\*\\))\\h*$"
+                            + "|^.*(#|//|;|%|(?i:rem)\\h|(?<!-)--\\h)\\h*-----BEGIN .*");
+
     private static final int MIXED_MIN = 4;
 
     /// A banner repeats at most this many different characters.
@@ -39,11 +48,10 @@ public final class SecretText {
 
     private SecretText() {}
 
-    /// The secrets of a file, with the white space around them: its only line, which may be a
-    /// passphrase, or else the generated secrets between its comments.
+    /// The secrets of a file, with the white space around them.
     ///
     /// @return none if the text is blank
-    /// @throws IllegalArgumentException if a line may be a secret as well as decoration
+    /// @throws IllegalArgumentException if the text has neither form
     public static List<String> secrets(String text) {
         List<String> written = text.lines().filter(line -> !line.isBlank()).toList();
         // the first lines of an armoured key are equal in all keys of its type
@@ -58,16 +66,16 @@ public final class SecretText {
         }
         List<String> lines = withoutComments(text);
         for (int i = 0; i < lines.size(); i++) {
-            if (!lines.get(i).isBlank() && !isGenerated(lines.get(i).strip())) {
+            if (!lines.get(i).isBlank() && !isWholeSecret(lines.get(i).strip())) {
                 throw new IllegalArgumentException(
-                        "has text in line %d that may be a heading or a passphrase: begin a comment with #, and give a passphrase a file of one line"
+                        "has text in line %d that is neither a comment nor a generated secret: begin a comment with #, and give a passphrase a file of one line that begins with a letter or digit"
                                 .formatted(i + 1));
             }
         }
         List<String> secrets = lines.stream().filter(line -> !line.isBlank()).toList();
         if (secrets.isEmpty()) {
             throw new IllegalArgumentException(
-                    "has only what looks like a comment or a banner: add a line from `quorate"
+                    "has only comments, which are lines that begin with #: add a line from `quorate"
                             + " secret`");
         }
         return secrets;
@@ -97,19 +105,14 @@ public final class SecretText {
         return line;
     }
 
-    /// All lines, with empty ones in place of comments and banners.
+    /// All lines, with empty ones in place of comments.
     public static List<String> withoutComments(String text) {
-        return BLOCK_COMMENT
-                .matcher(text)
-                .replaceAll(block -> block.group().replaceAll("[^\\r\\n]", ""))
-                .lines()
-                .map(line -> isDecoration(line.strip()) ? "" : line)
-                .toList();
+        return text.lines().map(line -> line.strip().startsWith("#") ? "" : line).toList();
     }
 
     /// The text of a PEM file in which parsers do not find the objects that are commented out.
     public static String activePem(String text) {
-        return BLOCK_COMMENT.matcher(text).replaceAll("").replaceAll(DISABLED_ARMOUR, "");
+        return DISABLED_PEM.matcher(text).replaceAll("");
     }
 
     /// Whether a line looks like random bytes in hexadecimal digits or Base64, and not like words.
@@ -123,20 +126,20 @@ public final class SecretText {
                 && count(MIXED, line) >= Math.max(MIXED_MIN, count(SEPARATOR, line));
     }
 
-    /// A password may begin with any character, so a comment also needs words.
+    /// A random password may begin with punctuation, but then it has no words and is no banner.
     private static boolean isPassphrase(String line) {
         boolean hasWords =
                 SPACE.matcher(line).find()
                         || (WORDS.matcher(line).find() && count(MIXED, line) == 0);
-        return !isDecoration(line)
-                || !(hasWords || (BANNER.matcher(line).matches() && isRepetitive(line)));
+        return !line.startsWith("#")
+                && !(hasWords && MARKER.matcher(line).lookingAt())
+                && !(BANNER.matcher(line).matches() && isRepetitive(line));
     }
 
     /// Base64 may begin with `--` or `//`. A secret that was commented out so has another length.
-    private static boolean isDecoration(String line) {
+    private static boolean isWholeSecret(String line) {
         boolean isWhole = line.length() == UNPADDED_LENGTH || line.length() % 4 == 0;
-        return BANNER.matcher(line).matches()
-                || (COMMENT.matcher(line).matches() && !(isWhole && isGenerated(line)));
+        return isGenerated(line) && (isWhole || !(line.startsWith("--") || line.startsWith("//")));
     }
 
     private static boolean isRepetitive(String line) {

@@ -19,11 +19,15 @@ class SecretTextTest {
     private static final String NOTE = "This file is generated: do not edit it by hand";
 
     static Stream<String> comments() {
+        return Stream.of(
+                "# " + NOTE, "  #" + NOTE, "#".repeat(60), "#hunter2", "#" + SECRET, "# " + SECRET);
+    }
+
+    static Stream<String> otherComments() {
         return Stream.concat(
                 Stream.of(
-                                "# @",
-                                "#@",
                                 "  // @",
+                                "//@",
                                 "; @",
                                 "-- @",
                                 "/* @ */",
@@ -40,11 +44,10 @@ class SecretTextTest {
                                 "[@]")
                         .map(style -> style.replace("@", NOTE)),
                 Stream.of(
-                        "#".repeat(60),
                         "-".repeat(43),
                         "/".repeat(43),
                         "=-".repeat(20),
-                        "#generated-file-do-not-edit-it-by-hand"));
+                        ";generated-file-do-not-edit-it-by-hand"));
     }
 
     @ParameterizedTest
@@ -53,7 +56,17 @@ class SecretTextTest {
         assertThat(SecretText.secrets(comment + "\r\n" + SECRET + "\n" + comment))
                 .containsExactly(SECRET);
         assertThatThrownBy(() -> SecretText.secrets(comment + "\n\n"))
-                .hasMessageContaining("looks like a comment");
+                .hasMessageContaining("only comments");
+    }
+
+    @ParameterizedTest
+    @MethodSource("otherComments")
+    void aBannerOrACommentOfAnotherLanguageIsRefusedBesideASecretOrAlone(String comment) {
+        for (String text : List.of(comment + "\r\n" + SECRET, comment + "\n\n")) {
+            assertThatThrownBy(() -> SecretText.secrets(text))
+                    .hasMessageContainingAll("line 1", "begin a comment with #")
+                    .hasMessageNotContaining(NOTE);
+        }
     }
 
     @ParameterizedTest
@@ -83,9 +96,10 @@ class SecretTextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"#", "# ", "//", "--", ";"})
-    void aSecretThatIsCommentedOutIsNone(String marker) {
-        assertThat(SecretText.secrets(marker + SECRET + "\n" + SECRET)).containsExactly(SECRET);
+    @ValueSource(strings = {"//@", "--@", ";@", "/*\n@\n*/", "<#\n@\n#>"})
+    void aSecretThatIsCommentedOutInAnotherWayIsRefused(String style) {
+        assertThatThrownBy(() -> SecretText.secrets(style.replace("@", SECRET) + "\n" + SECRET))
+                .hasMessageContaining("line 1");
     }
 
     @ParameterizedTest
@@ -93,7 +107,6 @@ class SecretTextTest {
             strings = {
                 "seven green herons # cross the river",
                 "'a passphrase in quotes'",
-                "#hunter2",
                 ";x9$Lq!7",
                 "!@#$%^&*()",
                 "remember me"

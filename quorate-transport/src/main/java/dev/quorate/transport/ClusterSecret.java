@@ -97,8 +97,8 @@ public final class ClusterSecret {
     private static List<String> lines(Path file) throws IOException {
         try {
             return SecretText.secrets(text(file)).stream().map(String::strip).toList();
-        } catch (IllegalArgumentException ambiguous) {
-            throw new IOException(file + " " + ambiguous.getMessage(), ambiguous);
+        } catch (IllegalArgumentException unusable) {
+            throw new IOException(file + " " + unusable.getMessage(), unusable);
         }
     }
 
@@ -111,9 +111,6 @@ public final class ClusterSecret {
             return UserText.decode(bytes);
         } catch (NoSuchFileException _) {
             return "";
-        } catch (IllegalArgumentException _) {
-            // without the message, which names a byte of the secret
-            throw new IOException(file + " is not text: make a secret with `quorate secret`");
         } catch (IOException e) {
             throw new IOException(file + " cannot be read: " + e, e);
         }

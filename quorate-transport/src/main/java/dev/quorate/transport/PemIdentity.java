@@ -1,5 +1,6 @@
 package dev.quorate.transport;
 
+import dev.quorate.transport.tls.PemFile;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,6 +52,9 @@ public final class PemIdentity {
     /// @throws IllegalArgumentException if they are not a certificate and its key
     public static PemIdentity read(Path certificate, Path key) {
         try {
+            // for the message: Netty finds nothing in a file of another encoding
+            var _ = text(certificate);
+            var _ = text(key);
             PemIdentity identity = Reader.read(certificate, key);
             if (!identity.matches()) {
                 throw new IllegalArgumentException(
@@ -60,6 +64,13 @@ public final class PemIdentity {
         } catch (IOException | GeneralSecurityException invalid) {
             throw new IllegalArgumentException(invalid.getMessage(), invalid);
         }
+    }
+
+    /// The text of a PEM file, without the objects that are commented out.
+    ///
+    /// @throws IOException also if it is not UTF-8
+    public static String text(Path file) throws IOException {
+        return PemFile.text(file);
     }
 
     private boolean matches() throws GeneralSecurityException {

@@ -39,6 +39,8 @@ public final class Demo {
               --logs DIR     keep the logs of the nodes in DIR
               -h, --help     show this text
 
+            Files are UTF-8. CSV has commas between the fields, and its header in the first row.
+
             Exit codes: 0 success, 1 wrong answer or failure, 64 wrong usage, 65 bad data.
             """;
 

@@ -30,7 +30,6 @@ final class OwnTable {
 
     private static final Pattern WITH_COMMA =
             Pattern.compile("-?\\d{1,15}((\\.\\d{3}){0,5},\\d+|(,\\d{3}){1,5}(\\.\\d+)?)");
-    private static final Pattern MAYBE_THOUSANDS = Pattern.compile("-?[1-9]\\d{0,2}\\.\\d{3}");
 
     private OwnTable() {}
 
@@ -41,12 +40,11 @@ final class OwnTable {
         List<FileRecord> records =
                 isJson
                         ? JsonRecords.read(file, one -> one, (_, _) -> {})
-                        : CsvRecords.read(file, CsvRecords.firstRow(file), one -> one);
+                        : CsvRecords.readAll(file);
         List<String> fields =
                 records.stream().flatMap(one -> one.fields().keySet().stream()).distinct().toList();
         if (!isJson) {
-            boolean hasSemicolons = text.lines().findFirst().orElse("").contains(";");
-            fields.forEach(field -> requireClearNumbers(field, records, hasSemicolons));
+            fields.forEach(field -> requireClearNumbers(field, records));
         }
         try {
             Table table =
@@ -87,31 +85,22 @@ final class OwnTable {
         return record.fields().getOrDefault(field, "").strip();
     }
 
-    /// Refuses a column of numbers whose values depend on the locale. Spreadsheets separate by
-    /// semicolons where a point marks thousands.
-    private static void requireClearNumbers(
-            String field, List<FileRecord> records, boolean hasSemicolons) {
+    /// Refuses a column of numbers with commas, whose values depend on the locale.
+    private static void requireClearNumbers(String field, List<FileRecord> records) {
         FileRecord withComma = null;
-        FileRecord maybeThousands = null;
-        boolean isPointDecimal = !hasSemicolons;
         for (FileRecord record : records.reversed()) {
             String value = textOf(record, field);
             if (WITH_COMMA.matcher(value).matches()) {
                 withComma = record;
-            } else if (MAYBE_THOUSANDS.matcher(value).matches()) {
-                maybeThousands = record;
-            } else if (REAL.matcher(value).matches()) {
-                isPointDecimal |= value.contains(".");
-            } else if (!value.isEmpty()) {
+            } else if (!value.isEmpty() && !REAL.matcher(value).matches()) {
                 return;
             }
         }
-        FileRecord unclear = withComma != null || isPointDecimal ? withComma : maybeThousands;
-        if (unclear != null) {
-            throw unclear.invalid(
+        if (withComma != null) {
+            throw withComma.invalid(
                     field,
-                    "a number that is not ambiguous: save the file with commas between fields,"
-                            + " decimal points, and no thousands separators");
+                    "a number that is not ambiguous: save the file with decimal points, and no"
+                            + " thousands separators");
         }
     }
 

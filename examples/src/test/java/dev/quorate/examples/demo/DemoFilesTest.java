@@ -2,7 +2,6 @@ package dev.quorate.examples.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,10 +30,20 @@ class DemoFilesTest {
     private static final Airport ZURICH = new Airport("ZRH", "Zürich, Kloten", "ZH", 8.5, 47.5);
 
     @Test
-    void encodingsGiveTheSameRows(@TempDir Path directory) throws IOException {
-        for (Charset charset : List.of(UTF_8, UTF_16, UTF_16LE, Charset.forName("windows-1252"))) {
+    void otherEncodingsAreRefused(@TempDir Path directory) throws IOException {
+        for (Charset charset : List.of(UTF_16, UTF_16LE, Charset.forName("windows-1252"))) {
             Path file = Files.writeString(directory.resolve("a.csv"), CLEAN, charset);
-            assertThat(DemoFiles.airports(file)).as(charset.name()).containsExactly(ZURICH);
+            assertThatThrownBy(() -> DemoFiles.airports(file))
+                    .hasMessage(file + ": not UTF-8 text; save the file as CSV or JSON in UTF-8");
+        }
+    }
+
+    @Test
+    void otherSeparatorsAreRefused(@TempDir Path directory) throws IOException {
+        for (String text : List.of("a;b\n1;2", "a\tb\n1\t2", "a|b\n1|2", "\"a\";\"b\"\n1;2")) {
+            Path file = Files.writeString(directory.resolve("a.csv"), text);
+            assertThatThrownBy(() -> OwnTable.read(file))
+                    .hasMessageContainingAll(file.toString(), "save the file with commas");
         }
     }
 
@@ -44,10 +53,8 @@ class DemoFilesTest {
                 List.of(
                         "\uFEFF" + CLEAN,
                         CLEAN.replace("\n", "\r\n"),
-                        "Airports\n\n" + CLEAN.replace("\n", "\n\n,,,,\n"),
-                        "sep=;\nName;IATA;State;Longitude;Latitude\nZürich, Kloten;ZRH;ZH;8,5;47,5",
-                        HEADER.replace(',', '\t')
-                                + "\"ZRH\"\t Zürich, Kloten \tZH\t47.5\t8.5\t\n")) {
+                        "\n" + CLEAN.replace("\n", "\n\n,,,,\n"),
+                        "Name,IATA,State,Longitude,Latitude\n\"Zürich, Kloten\", ZRH ,ZH,8.5,47.5,")) {
             Path file = Files.writeString(directory.resolve("a.csv"), text);
             assertThat(DemoFiles.airports(file)).as(text).containsExactly(ZURICH);
         }
@@ -58,7 +65,7 @@ class DemoFilesTest {
         Path folder = Files.createDirectories(directory.resolve("données/Data"));
         Files.writeString(folder.resolve("Airports.CSV"), CLEAN);
         Files.writeString(folder.resolve("flights-airport.csv"), "origin,destination\nZRH,GVA\n");
-        Files.writeString(folder.resolve("flights-20k.json"), "[" + FLIGHT + "]", UTF_16);
+        Files.writeString(folder.resolve("flights-20k.json"), "[" + FLIGHT + "]");
         assertThatThrownBy(() -> DemoFiles.read(directory.resolve("données"), _ -> {}))
                 .hasMessageContaining("annual-precip.json: no such file");
         Files.writeString(
@@ -101,7 +108,7 @@ class DemoFilesTest {
                 Table.of("data", Column.string("zip_code"), Column.integer("n"), Column.real("r"));
         for (String text :
                 List.of(
-                        "Zip Code;n;r\n007;1;2\n[1];;2.5\n",
+                        "Zip Code,n,r\n007,1,2\n[1],,2.5\n",
                         "[{\"zip code\":\"007\",\"n\":1,\"r\":2},{\"r\":2.5,\"n\":null,\"zip"
                                 + " code\": [1] }]")) {
             assertThat(OwnTable.read(Files.writeString(directory.resolve("own"), text)).tables())
@@ -117,6 +124,9 @@ class DemoFilesTest {
         Function<Path, ?> read = DemoFiles::airports;
         refuses(file, read, "", "1: the file is empty");
         refuses(file, read, HEADER, "1: no rows");
+        refuses(file, read, "Airports\n" + CLEAN, "1: the header lacks iata; the first row must");
+        refuses(file, OwnTable::read, "Airports\n" + CLEAN, "2: 5 fields, but the header has 1;");
+        refuses(file, read, CLEAN + CLEAN, "3: a second header");
         refuses(file, read, "\niata,name,state,latitude\n", "2: the header lacks longitude");
         refuses(file, read, CLEAN + "\nGVA,Gen", "4: 2 fields, but the header has 5");
         refuses(file, read, CLEAN + "GVA,\"Gen\n\n", "3: invalid or truncated CSV");
@@ -151,12 +161,9 @@ class DemoFilesTest {
     @Test
     void numbersThatDependOnTheLocaleAreRefused(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("a.csv");
-        refuses(file, OwnTable::read, "item;price\ntea;19,99", "2: price is \"19,99\"");
-        refuses(file, OwnTable::read, "item;stock\ntea;7\nrice;1.200", "3: stock is \"1.200\"");
+        refuses(file, OwnTable::read, "item,price\ntea,\"19,99\"", "2: price is \"19,99\"");
         Table table = Table.of("data", Column.string("item"), Column.real("kg"));
-        for (String text : List.of("item,kg\ntea,1.200", "item;kg\ntea;1.200\nrice;0.5")) {
-            assertThat(OwnTable.read(Files.writeString(file, text)).tables().get(table))
-                    .contains(table.row("1", "tea", 1.2));
-        }
+        assertThat(OwnTable.read(Files.writeString(file, "item,kg\ntea,1.200")).tables().get(table))
+                .contains(table.row("1", "tea", 1.2));
     }
 }

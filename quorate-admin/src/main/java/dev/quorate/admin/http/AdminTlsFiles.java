@@ -102,11 +102,8 @@ public final class AdminTlsFiles {
         List<X509Certificate> found = new ArrayList<>();
         try {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
-            // the file may also hold a key, comments or a byte-order mark
-            Matcher block =
-                    CERTIFICATE.matcher(
-                            SecretText.activePem(
-                                    Files.readString(path, StandardCharsets.ISO_8859_1)));
+            // the file may also hold a key or comments
+            Matcher block = CERTIFICATE.matcher(PemIdentity.text(path));
             while (block.find()) {
                 byte[] encoded = Base64.getMimeDecoder().decode(block.group(1));
                 found.add(

@@ -1,6 +1,7 @@
 package dev.quorate.app.cli;
 
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.app.cluster.TextInput;
 import dev.quorate.app.output.FeedJson;
 import dev.quorate.changes.ChangeFeed;
 import dev.quorate.changes.ChangesGoneException;
@@ -12,7 +13,6 @@ import dev.quorate.client.QuorateClient;
 import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.storage.files.DurableFiles.Readers;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -86,7 +86,7 @@ public final class ChangesCommand implements Callable<Integer> {
         boolean isStored = positionFile != null && Files.exists(positionFile);
         String position =
                 positionFile != null && isStored
-                        ? UserText.decode(Files.readAllBytes(positionFile)).strip()
+                        ? TextInput.read(positionFile).strip()
                         : from.strip().toLowerCase(Locale.ROOT);
         try (QuorateClient client = nodes.builder(spec).build()) {
             print(client.changes(filter), position);

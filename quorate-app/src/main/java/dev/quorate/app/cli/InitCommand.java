@@ -2,6 +2,7 @@ package dev.quorate.app.cli;
 
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.app.cluster.TextInput;
 import dev.quorate.app.cluster.EngineKind;
 import dev.quorate.node.Founders;
 import dev.quorate.node.config.ConfigRefused;
@@ -9,7 +10,6 @@ import dev.quorate.node.directory.StartRefused;
 import dev.quorate.placement.ReplicationFactor;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.PrintableText;
-import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
@@ -140,8 +140,7 @@ public final class InitCommand implements Callable<Integer> {
                             all,
                             requests.isEmpty()
                                     ? ""
-                                    : UserText.decode(
-                                            Files.readAllBytes(requests.get(founders.size())))));
+                                    : TextInput.read(requests.get(founders.size()))));
         }
         Path ca = authority == null ? root.resolve("ca") : authority;
         if (authority != null && !Files.exists(ca.resolve("ca.key"))) {

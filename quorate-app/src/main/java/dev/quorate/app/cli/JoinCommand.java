@@ -4,6 +4,7 @@ import dev.quorate.admin.http.ReportJson;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.app.PrivateFiles;
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.app.cluster.TextInput;
 import dev.quorate.app.cluster.DirectoryLock;
 import dev.quorate.app.cluster.EngineKind;
 import dev.quorate.node.Joiner;
@@ -14,7 +15,6 @@ import dev.quorate.transport.EnrolmentRefused;
 import dev.quorate.transport.JoinToken;
 import dev.quorate.types.PrintableText;
 import dev.quorate.types.SecretText;
-import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -172,11 +172,11 @@ public final class JoinCommand implements Callable<Integer> {
         String text = token;
         if (text == null && tokenFile != null) {
             PrivateFiles.warnIfShared(Path.of(tokenFile), spec.commandLine().getErr());
-            byte[] file =
+            text =
                     tokenFile.equals("-")
-                            ? System.in.readNBytes(TOKEN_BYTES_MAX)
-                            : Files.readAllBytes(Path.of(tokenFile));
-            text = UserText.decode(file);
+                            ? TextInput.decode(
+                                    "The standard input", System.in.readNBytes(TOKEN_BYTES_MAX))
+                            : TextInput.read(Path.of(tokenFile));
         }
         if (text == null) {
             text = System.getenv("QUORATE_TOKEN");

@@ -1,9 +1,12 @@
 package dev.quorate.app.redisdata;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.app.cluster.TextInput;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.SecretText;
-import dev.quorate.types.UserText;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -11,7 +14,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -95,25 +97,14 @@ public record RedisEndpoint(
         }
         // a plus sign is itself, and so is a percent sign that starts no escape
         String escaped = part.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B");
-        return Bytes.utf8(URLDecoder.decode(escaped, StandardCharsets.UTF_8));
+        // Latin-1 maps each byte to one character, because a password of Redis may be any bytes
+        String bytes = new String(escaped.getBytes(UTF_8), ISO_8859_1);
+        return Bytes.wrap(URLDecoder.decode(bytes, ISO_8859_1).getBytes(ISO_8859_1));
     }
 
-    private static byte[] read(Path file) throws IOException {
-        if (Files.isDirectory(file)) {
-            throw new CommandFailure(file + " is a directory: give a file.");
-        }
-        return Files.readAllBytes(file);
-    }
-
-    /// Reads a text file as a node does. Other passwords may be any bytes.
+    /// Reads a password file as a node does.
     private static Bytes passwordIn(Path file) throws IOException {
-        byte[] content = read(file);
-        String text;
-        try {
-            text = UserText.decode(content);
-        } catch (IllegalArgumentException _) {
-            return withoutLineEnd(content);
-        }
+        String text = TextInput.read(file);
         try {
             return text.isBlank() ? Bytes.EMPTY : Bytes.utf8(SecretText.password(text));
         } catch (IllegalArgumentException ambiguous) {
@@ -122,14 +113,6 @@ public record RedisEndpoint(
                             .formatted(file, ambiguous.getMessage()),
                     ambiguous);
         }
-    }
-
-    private static Bytes withoutLineEnd(byte[] line) {
-        int length = line.length;
-        while (length > 0 && (line[length - 1] == '\n' || line[length - 1] == '\r')) {
-            length--;
-        }
-        return Bytes.wrap(Arrays.copyOf(line, length));
     }
 
     private static SSLContext context(Secrets secrets) throws IOException {
@@ -154,8 +137,7 @@ public record RedisEndpoint(
     }
 
     private static InputStream content(Path file) throws IOException {
-        String text = SecretText.activePem(new String(read(file), StandardCharsets.ISO_8859_1));
-        return new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1));
+        return new ByteArrayInputStream(SecretText.activePem(TextInput.read(file)).getBytes(UTF_8));
     }
 
     /// The address, without the credentials.

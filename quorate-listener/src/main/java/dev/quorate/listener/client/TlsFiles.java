@@ -91,12 +91,10 @@ public final class TlsFiles {
                     SslContextBuilder.forServer(identity.key(), identity.chain())
                             .sslProvider(SslProvider.JDK);
             if (clientAuthority != null) {
-                String trusted =
-                        SecretText.activePem(
-                                Files.readString(clientAuthority, StandardCharsets.ISO_8859_1));
+                String trusted = PemIdentity.text(clientAuthority);
                 builder.trustManager(
                                 new ByteArrayInputStream(
-                                        trusted.getBytes(StandardCharsets.ISO_8859_1)))
+                                        trusted.getBytes(StandardCharsets.UTF_8)))
                         .clientAuth(ClientAuth.REQUIRE);
             }
             return new Loaded(builder.build(), identity.chain());

@@ -168,7 +168,7 @@ public record BackupDescription(
         try {
             values.load(new StringReader(UserText.decode(content.toByteArray())));
         } catch (IllegalArgumentException notText) {
-            throw new BackupFailed(file + " is damaged: use another backup", notText);
+            throw new BackupFailed(file + " is damaged, or not UTF-8 text: save it as UTF-8, or use another backup", notText);
         }
         String format = values.getProperty("format", "");
         if (!format.matches("[%d-%d]".formatted(FIRST_FORMAT, V6_FORMAT))) {

@@ -32,16 +32,10 @@ public final class PasswordFile {
         if (Files.size(file) > BYTES_MAX) {
             throw new IOException(where + " must have one line, which is the password");
         }
-        String text;
         try {
-            text = UserText.decode(Files.readAllBytes(file));
-        } catch (IllegalArgumentException notText) {
-            throw new IOException(where + " is not text: save it as UTF-8", notText);
-        }
-        try {
-            return Bytes.utf8(SecretText.password(text));
-        } catch (IllegalArgumentException ambiguous) {
-            throw new IOException(where + " " + ambiguous.getMessage(), ambiguous);
+            return Bytes.utf8(SecretText.password(UserText.decode(Files.readAllBytes(file))));
+        } catch (IllegalArgumentException unusable) {
+            throw new IOException(where + " " + unusable.getMessage(), unusable);
         }
     }
 }

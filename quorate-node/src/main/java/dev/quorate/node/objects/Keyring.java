@@ -80,7 +80,7 @@ public final class Keyring {
         List<Bytes> keys = new ArrayList<>();
         try (InputStream in = Files.newInputStream(file)) {
             String all = UserText.decode(in.readNBytes(FILE_BYTES_MAX));
-            List<String> lines = SecretText.withoutComments(all.replaceAll("#.*", ""));
+            List<String> lines = all.replaceAll("#.*", "").lines().toList();
             for (int i = 0; i < lines.size(); i++) {
                 String text = lines.get(i).strip();
                 if (!text.isEmpty()) {
@@ -92,7 +92,7 @@ public final class Keyring {
                     "the key file %s does not exist on this machine: copy it to that path on every node"
                             .formatted(file));
         } catch (IllegalArgumentException _) {
-            throw invalid(file, "is not text");
+            throw invalid(file, "is not UTF-8 text, and must be saved as UTF-8");
         }
         if (keys.isEmpty()) {
             throw invalid(file, "has no key");
@@ -104,7 +104,9 @@ public final class Keyring {
         if (text.matches("\\p{XDigit}{64}")) {
             return Bytes.wrap(HexFormat.of().parseHex(text));
         }
-        if (text.matches("[A-Za-z0-9+/]{43}=?")) {
+        // a banner of slashes, or a comment after two of them, may be valid Base64
+        if (text.matches("[A-Za-z0-9+/]{43}=?")
+                && (Character.isLetterOrDigit(text.charAt(0)) || SecretText.isGenerated(text))) {
             return Bytes.wrap(Base64.getDecoder().decode(text));
         }
         throw invalid(file, "has no key of 32 bytes in line " + line);
@@ -112,7 +114,7 @@ public final class Keyring {
 
     private static WrongKey invalid(Path file, String cause) {
         return new WrongKey(
-                "the key file %s %s: it needs a key in each line, as `openssl rand -hex 32` prints it"
+                "the key file %s %s: it needs a key in each line, as `openssl rand -hex 32` prints it; comments begin with #"
                         .formatted(file, cause));
     }
 

@@ -19,10 +19,12 @@ class PasswordFileTest {
     @Test
     void aPasswordIsReadAsEditorsSaveIt() throws IOException {
         Path file = directory.resolve("password");
-        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-            Files.write(file, "\uFEFFgrüne Soße\r\n\r\n".getBytes(charset));
-            assertThat(PasswordFile.read(file)).isEqualTo(Bytes.utf8("grüne Soße"));
-        }
+        String text = "\uFEFFgrüne Soße\r\n\r\n";
+        Files.writeString(file, text);
+        assertThat(PasswordFile.read(file)).isEqualTo(Bytes.utf8("grüne Soße"));
+        Files.writeString(file, text, StandardCharsets.UTF_16LE);
+        assertThatThrownBy(() -> PasswordFile.read(file))
+                .hasMessageContainingAll(file.toString(), "save the file as UTF-8");
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,7 +82,8 @@ class KeyringTest {
                 "\uFEFF# für Sicherungen\r\n\r\n  " + OLD.toUpperCase(Locale.ROOT) + " # 2026\r\n";
 
         assertThat(keys(edited).id()).isEqualTo(id);
-        assertThat(keys(edited, StandardCharsets.UTF_16LE).id()).isEqualTo(id);
+        assertThatThrownBy(() -> keys(edited, StandardCharsets.UTF_16LE))
+                .hasMessageContainingAll("schlüssel", "saved as UTF-8");
         assertThat(keys(Base64.getEncoder().encodeToString(HexFormat.of().parseHex(OLD))).id())
                 .isEqualTo(id);
     }
@@ -95,7 +97,11 @@ class KeyringTest {
     }
 
     @Test
-    void aBannerIsNoKey() throws IOException {
-        assertThat(keys("/".repeat(43) + "\n// keys\n" + OLD).id()).isEqualTo(keys(OLD).id());
+    void aBannerOrACommentOfAnotherLanguageIsRefused() {
+        for (String line :
+                List.of("/".repeat(43), "// keys", "//KeysForTheBackupsOfTheProductionClustersX")) {
+            assertThatThrownBy(() -> keys(line + "\n" + OLD))
+                    .hasMessageContainingAll("in line 1", "comments begin with #");
+        }
     }
 }

@@ -59,7 +59,8 @@ public final class PemFile {
 
     /// Reads a file as text, without the objects that are commented out.
     ///
-    /// @throws IOException if it is missing, unreadable or too long; the message gives the reason
+    /// @throws IOException if it is missing, unreadable, too long or not UTF-8; the message gives
+    ///   the reason
     public static String read(Path file) throws IOException {
         try {
             long length = Files.size(file);
@@ -67,18 +68,18 @@ public final class PemFile {
                 throw new IOException(
                         file + " has " + length + " bytes: too long for a key or certificate");
             }
-            return SecretText.activePem(text(Files.readAllBytes(file)));
+            return text(file);
         } catch (NoSuchFileException e) {
             throw new IOException(file + " does not exist", e);
         }
     }
 
-    /// The text around the objects may have any encoding.
-    private static String text(byte[] file) {
+    /// Like [#read], for a file of any length, such as a bundle of CAs.
+    public static String text(Path file) throws IOException {
         try {
-            return UserText.decode(file);
-        } catch (IllegalArgumentException e) {
-            return new String(file, StandardCharsets.ISO_8859_1);
+            return SecretText.activePem(UserText.decode(Files.readAllBytes(file)));
+        } catch (IllegalArgumentException notText) {
+            throw new IOException(file + " " + notText.getMessage(), notText);
         }
     }
 

@@ -79,11 +79,12 @@ class SecretExchangeTest {
     }
 
     @Test
-    void secretWorksAsAnyEditorSavesIt() throws IOException {
+    void aSecretIsUtf8WithAnyLineEnds() throws IOException {
         assertThat(inquire("orders", OLD + "\n")).isEqualTo(ECHO);
         assertThat(inquire("orders", "\uFEFF" + OLD + "\r\n\r\n")).isEqualTo(ECHO);
         Files.writeString(served(), OLD + "\r\n", StandardCharsets.UTF_16);
-        assertThat(inquire("orders", OLD)).isEqualTo(ECHO);
+        assertThatThrownBy(() -> ClusterSecret.read(served()))
+                .hasMessageContainingAll(served().toString(), "save the file as UTF-8");
     }
 
     @Test

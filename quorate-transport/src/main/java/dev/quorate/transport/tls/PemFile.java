@@ -6,6 +6,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.SecretText;
 import dev.quorate.types.UserText;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,6 +17,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.bouncycastle.util.encoders.DecoderException;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemReader;
 
 /// Reads and writes PEM (RFC 7468): labelled objects in DER.
 public final class PemFile {
@@ -38,21 +44,27 @@ public final class PemFile {
 
     /// Decodes all objects with this label, in their order.
     ///
-    /// @throws IllegalArgumentException if an object has no end or is not Base64
+    /// @throws IllegalArgumentException if an object has no end, is not Base64, or does not begin a
+    ///   line
     public static List<byte[]> decode(String label, String text) {
-        String begin = BEGIN + label + DASHES;
-        String end = END + label + DASHES;
         List<byte[]> found = new ArrayList<>();
-        int at = text.indexOf(begin);
-        while (at >= 0) {
-            int from = at + begin.length();
-            int to = text.indexOf(end, from);
-            if (to < 0) {
-                throw new IllegalArgumentException("'" + begin + "' has no end");
+        String lines = text.lines().map(String::strip).collect(Collectors.joining("\n"));
+        try (PemReader reader = new PemReader(new StringReader(lines))) {
+            for (PemObject one = reader.readPemObject();
+                    one != null;
+                    one = reader.readPemObject()) {
+                if (one.getType().equals(label)) {
+                    found.add(one.getContent());
+                }
             }
-            String body = text.substring(from, to).replaceAll("\\s", "");
-            found.add(Base64.getDecoder().decode(body));
-            at = text.indexOf(begin, to);
+        } catch (IOException | DecoderException malformed) {
+            throw new IllegalArgumentException(malformed.getMessage(), malformed);
+        }
+        // the reader would skip such an object, and the next certificate would take its place
+        String begin = BEGIN + label + DASHES;
+        if (Pattern.compile(begin, Pattern.LITERAL).matcher(text).results().count()
+                > found.size()) {
+            throw new IllegalArgumentException("'" + begin + "' must have a line of its own");
         }
         return found;
     }

@@ -1,8 +1,10 @@
 package dev.quorate.app.output;
 
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import picocli.CommandLine.Help;
+import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Help.Ansi.Style;
 
 /// Colours of tables on a terminal: a bold head, and states that need attention in red or yellow.
 /// Files and pipes get plain text, and so do terminals with `NO_COLOR`.
@@ -18,20 +20,21 @@ public final class TerminalColours {
 
     /// The text with colours, if the standard output is a terminal.
     public static String paint(String text) {
-        return Help.Ansi.AUTO.enabled() ? painted(text) : text;
+        return Ansi.AUTO.enabled() ? painted(text) : text;
     }
 
     static String painted(String text) {
         return MARKED.matcher(text)
                 .replaceAll(found ->
-                        "\u001b["
-                                + code((Matcher) found)
-                                + "m"
+                        styleOf(found).on()
                                 + Matcher.quoteReplacement(found.group())
-                                + "\u001b[0m");
+                                + Style.reset.on());
     }
 
-    private static String code(Matcher found) {
-        return found.group("head") != null ? "1" : found.group("bad") != null ? "31" : "33";
+    private static Style styleOf(MatchResult found) {
+        if (found.group("head") != null) {
+            return Style.bold;
+        }
+        return found.group("bad") != null ? Style.fg_red : Style.fg_yellow;
     }
 }

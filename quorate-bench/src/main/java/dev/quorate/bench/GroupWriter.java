@@ -1,8 +1,8 @@
 package dev.quorate.bench;
 
 import dev.quorate.app.cluster.ReadyFile;
+import dev.quorate.bench.RespRequest.ReplyReader;
 import dev.quorate.types.KeySlot;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -25,7 +25,7 @@ final class GroupWriter implements Runnable, AutoCloseable {
     private final byte[] command;
     private int node;
     private @Nullable Socket socket;
-    private InputStream in = InputStream.nullInputStream();
+    private ReplyReader replies = new ReplyReader(InputStream.nullInputStream());
     private volatile long successNanos = System.nanoTime();
     private volatile long longestNanos;
     private volatile boolean isClosed;
@@ -83,10 +83,10 @@ final class GroupWriter implements Runnable, AutoCloseable {
             open.setSoTimeout(TIMEOUT_MILLIS);
             open.setTcpNoDelay(true);
             open.connect(RespRequest.address(addresses.get(node)), TIMEOUT_MILLIS);
-            in = new BufferedInputStream(open.getInputStream());
+            replies = new ReplyReader(open.getInputStream());
         }
         open.getOutputStream().write(command);
-        RespRequest.reply(in);
+        replies.next();
     }
 
     private void connectTo(int other) {

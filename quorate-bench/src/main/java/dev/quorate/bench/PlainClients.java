@@ -1,8 +1,7 @@
 package dev.quorate.bench;
 
-import java.io.BufferedInputStream;
+import dev.quorate.bench.RespRequest.ReplyReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -35,7 +34,7 @@ final class PlainClients implements AutoCloseable {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.connect(RespRequest.address(address), TIMEOUT_MILLIS);
-            InputStream in = new BufferedInputStream(socket.getInputStream());
+            ReplyReader in = new ReplyReader(socket.getInputStream());
             long sinceNanos = System.nanoTime();
             while (!isClosed) {
                 List<String> commands = load.next(ThreadLocalRandom.current());
@@ -55,11 +54,11 @@ final class PlainClients implements AutoCloseable {
         }
     }
 
-    private boolean succeed(InputStream in, int replies) throws IOException {
+    private boolean succeed(ReplyReader in, int replies) throws IOException {
         boolean isOk = true;
         for (int i = 0; i < replies; i++) {
             try {
-                RespRequest.reply(in);
+                in.next();
             } catch (RefusedRequest _) {
                 isOk = false;
                 errors.increment();

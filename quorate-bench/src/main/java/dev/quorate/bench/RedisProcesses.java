@@ -134,8 +134,8 @@ record RedisProcesses(
                         "aof_rewrite_in_progress:0");
         for (int poll = 0; poll < POLLS_MAX && process.isAlive(); poll++) {
             try {
-                Object reply = RespRequest.send(address, "INFO");
-                if (reply.toString().lines().toList().containsAll(expected)) {
+                String reply = RespRequest.send(address, "INFO").text();
+                if (reply.lines().toList().containsAll(expected)) {
                     return;
                 }
             } catch (IOException e) {

@@ -1,18 +1,17 @@
 package dev.quorate.bench;
 
-import java.io.BufferedInputStream;
+import dev.quorate.client.resp.RespStream;
+import dev.quorate.client.resp.RespValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Sends one request of the Redis protocol and reads the reply.
 final class RespRequest {
     private static final int TIMEOUT_MILLIS = 5_000;
-    private static final int ELEMENTS_MAX = 1 << 20;
 
     private RespRequest() {}
 
@@ -20,13 +19,12 @@ final class RespRequest {
     ///
     /// @param address `host:port` of the server
     /// @param command its words, separated by spaces
-    /// @return a text, number or list
-    static Object send(String address, String command) throws IOException {
+    static RespValue send(String address, String command) throws IOException {
         try (Socket socket = new Socket()) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.connect(address(address), TIMEOUT_MILLIS);
             socket.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.US_ASCII));
-            return reply(new BufferedInputStream(socket.getInputStream()));
+            return new ReplyReader(socket.getInputStream()).next();
         }
     }
 
@@ -37,52 +35,44 @@ final class RespRequest {
                 Integer.parseInt(hostAndPort.substring(colon + 1)));
     }
 
-    /// Reads a reply: a text, number or list.
-    ///
-    /// @throws RefusedRequest if it is an error
-    static Object reply(InputStream in) throws IOException {
-        String line = line(in);
-        String rest = line.substring(1);
-        return switch (line.charAt(0)) {
-            case ':' -> Long.valueOf(rest);
-            case '$' -> bulk(in, Integer.parseInt(rest));
-            case '*' -> {
-                int count = Integer.parseInt(rest);
-                if (count > ELEMENTS_MAX) {
-                    throw new IOException("a list of " + count + " elements is too long");
-                }
-                List<Object> elements = new ArrayList<>();
-                for (int i = 0; i < count; i++) {
-                    elements.add(reply(in));
-                }
-                yield elements;
-            }
-            case '-' -> throw new RefusedRequest(rest);
-            default -> rest;
-        };
-    }
+    /// Reads the replies of one connection.
+    static final class ReplyReader {
+        private final InputStream in;
+        private final RespStream stream = new RespStream();
+        private final byte[] buffer = new byte[8 << 10];
 
-    private static String bulk(InputStream in, int length) throws IOException {
-        if (length < 0) {
-            return "";
+        ReplyReader(InputStream in) {
+            this.in = in;
         }
-        String text = new String(in.readNBytes(length), StandardCharsets.UTF_8);
-        in.skipNBytes(2);
-        return text;
-    }
 
-    private static String line(InputStream in) throws IOException {
-        StringBuilder line = new StringBuilder();
-        for (int c = in.read(); c != '\r'; c = in.read()) {
-            if (c < 0) {
-                throw new IOException("the node closed the connection");
+        /// Waits for the next reply.
+        ///
+        /// @throws RefusedRequest if it is an error, or a list with one, as from `EXEC`
+        RespValue next() throws IOException {
+            RespValue reply;
+            try {
+                for (reply = stream.next(); reply == null; reply = stream.next()) {
+                    int length = in.read(buffer);
+                    if (length < 0) {
+                        throw new IOException("the node closed the connection");
+                    }
+                    stream.add(buffer, length);
+                }
+            } catch (IllegalStateException notResp) {
+                throw new IOException(notResp.getMessage(), notResp);
             }
-            line.append((char) c);
+            for (RespValue one :
+                    reply instanceof RespValue.Items ? reply.items() : List.of(reply)) {
+                if (one instanceof RespValue.Failure(String code, String message)) {
+                    throw new RefusedRequest(code + " " + message);
+                }
+            }
+            return reply;
         }
-        in.skipNBytes(1);
-        if (line.isEmpty()) {
-            throw new IOException("the node sent an empty line");
+
+        /// Whether bytes have arrived that [#next] has not returned.
+        boolean hasMore() throws IOException {
+            return stream.available() + in.available() > 0;
         }
-        return line.toString();
     }
 }

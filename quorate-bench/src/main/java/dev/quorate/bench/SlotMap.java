@@ -1,5 +1,8 @@
 package dev.quorate.bench;
 
+import dev.quorate.client.resp.RespValue;
+import dev.quorate.client.resp.RespValue.Int;
+import dev.quorate.client.resp.RespValue.Items;
 import dev.quorate.types.KeySlot;
 import java.io.IOException;
 import java.util.Arrays;
@@ -28,26 +31,26 @@ final class SlotMap {
     void refresh() throws IOException {
         if (addresses.size() > 1) {
             if (!(RespRequest.send(addresses.getFirst(), "CLUSTER SLOTS")
-                    instanceof List<?> ranges)) {
+                    instanceof Items(List<RespValue> ranges))) {
                 throw new IOException("the reply to CLUSTER SLOTS is not a list");
             }
-            for (Object range : ranges) {
+            for (RespValue range : ranges) {
                 take(range);
             }
         }
     }
 
-    private void take(Object range) throws IOException {
-        if (range instanceof List<?> fields
+    private void take(RespValue range) throws IOException {
+        if (range instanceof Items(List<RespValue> fields)
                 && fields.size() >= 3
-                && fields.get(0) instanceof Long first
-                && fields.get(1) instanceof Long last
-                && fields.get(2) instanceof List<?> master) {
-            int node = addresses.indexOf(master.get(0) + ":" + master.get(1));
+                && fields.get(0) instanceof Int(long first)
+                && fields.get(1) instanceof Int(long last)
+                && fields.get(2) instanceof Items master) {
+            int node = addresses.indexOf(master.at(0).text() + ":" + master.at(1).number());
             if (node < 0) {
                 throw new IOException("CLUSTER SLOTS names an unknown node: " + master);
             }
-            Arrays.fill(nodeOfSlot, first.intValue(), last.intValue() + 1, node);
+            Arrays.fill(nodeOfSlot, (int) first, (int) last + 1, node);
             return;
         }
         throw new IOException("the reply to CLUSTER SLOTS contains an invalid range: " + range);

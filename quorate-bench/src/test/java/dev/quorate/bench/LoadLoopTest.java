@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.bench.PipelinedConnection.Request;
 import dev.quorate.bench.RequestMix.Access;
+import dev.quorate.bench.RespRequest.ReplyReader;
+import dev.quorate.client.resp.RespValue;
 import dev.quorate.types.KeySlot;
-import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -171,10 +171,12 @@ class LoadLoopTest {
             }
             connection.get(new Request(0, 2, Access.READ), DataSet.name(2));
             connection.flush();
+            ReplyReader commands = new ReplyReader(client.getInputStream());
             for (int command = 0; command < 3; command++) {
-                RespRequest.reply(client.getInputStream());
+                commands.next();
             }
-            assertThat(RespRequest.reply(client.getInputStream()))
+            assertThat(commands.next().items())
+                    .map(RespValue::text)
                     .isEqualTo(List.of("WAITAOF", "1", "1", "0"));
 
             List<Integer> answered = new ArrayList<>();
@@ -223,12 +225,12 @@ class LoadLoopTest {
     private static List<Object> answerBatches(ServerSocket server, int depth) {
         List<Object> keys = new ArrayList<>();
         try (Socket client = server.accept()) {
-            InputStream in = new BufferedInputStream(client.getInputStream());
+            ReplyReader in = new ReplyReader(client.getInputStream());
             while (true) {
                 for (int i = 0; i < depth; i++) {
-                    keys.add(((List<?>) RespRequest.reply(in)).get(1));
+                    keys.add(in.next().at(1).text());
                 }
-                assertThat(in.available()).isZero();
+                assertThat(in.hasMore()).isFalse();
                 client.getOutputStream()
                         .write("+OK\r\n".repeat(depth).getBytes(StandardCharsets.US_ASCII));
             }

@@ -1,6 +1,9 @@
 package dev.quorate.app.redisdata;
 
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.changes.FeedBytes;
+import dev.quorate.client.resp.RespStream;
+import dev.quorate.client.resp.RespValue;
 import dev.quorate.kv.rdb.ValueCommands;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
@@ -33,8 +36,7 @@ final class RespConnection implements Closeable {
     private final InputStream in;
     private final OutputStream out;
     private final byte[] buffer = new byte[BUFFER_BYTES];
-    private int head;
-    private int tail;
+    private final RespStream stream = RespStream.binary();
     private long receivedBytes;
 
     private RespConnection(Socket transport, Socket socket) throws IOException {
@@ -167,44 +169,33 @@ final class RespConnection implements Closeable {
     }
 
     Reply read() throws IOException {
-        String line = line();
-        String rest = line.substring(1);
-        return switch (line.charAt(0)) {
-            case '+' -> new Reply.Simple(rest);
-            case '-' -> new Reply.Failure(rest);
-            case ':' -> new Reply.Int(number(rest));
-            case '$' -> bulk(number(rest));
-            case '*' -> sequence(number(rest));
-            default -> throw notResp();
+        try {
+            RespValue value = stream.next();
+            for (; value == null; value = stream.next()) {
+                receive();
+            }
+            return replyOf(value);
+        } catch (IllegalStateException _) {
+            throw notResp();
+        }
+    }
+
+    private static Reply replyOf(RespValue value) {
+        return switch (value) {
+            case RespValue.Text(String text) -> new Reply.Simple(text);
+            case RespValue.Binary(FeedBytes bytes) ->
+                    new Reply.Bulk(Bytes.wrap(bytes.toByteArray()));
+            case RespValue.Int(long number) -> new Reply.Int(number);
+            case RespValue.Nil _ -> Reply.NIL;
+            case RespValue.Failure(String code, String message) ->
+                    new Reply.Failure(message.isEmpty() ? code : code + " " + message);
+            case RespValue.Items(List<RespValue> items) ->
+                    new Reply.Sequence(items.stream().map(RespConnection::replyOf).toList());
+            case RespValue.Push _ -> throw new IllegalStateException("RESP2 has no pushes");
         };
     }
 
-    private Reply bulk(long length) throws IOException {
-        if (length < 0) {
-            return Reply.NIL;
-        }
-        if (length > Integer.MAX_VALUE - 8) {
-            throw new CommandFailure("A value has " + length + " bytes; at most 2 GiB are read.");
-        }
-        byte[] content = new byte[(int) length];
-        for (int done = 0; done < length; ) {
-            done += readSome(content, done, content.length - done);
-        }
-        if (next() != '\r' || next() != '\n') {
-            throw notResp();
-        }
-        return new Reply.Bulk(Bytes.wrap(content));
-    }
-
-    private Reply sequence(long count) throws IOException {
-        List<Reply> items = new ArrayList<>();
-        while (items.size() < count) {
-            items.add(read());
-        }
-        return count < 0 ? Reply.NIL : new Reply.Sequence(items);
-    }
-
-    /// The next line that is not empty: Redis sends empty ones while it prepares a snapshot.
+    /// The line in front of a snapshot. Redis sends empty ones while it prepares that.
     String line() throws IOException {
         StringBuilder line = new StringBuilder();
         for (int next = next(); next != '\n' || line.isEmpty(); next = next()) {
@@ -231,34 +222,31 @@ final class RespConnection implements Closeable {
     }
 
     private int next() throws IOException {
-        fill();
-        return Byte.toUnsignedInt(buffer[head++]);
+        byte[] one = new byte[1];
+        readSome(one, 0, 1);
+        return Byte.toUnsignedInt(one[0]);
     }
 
-    /// Reads at least one byte, and returns how many.
+    /// Reads at least one byte that is not part of a reply, and returns how many.
     int readSome(byte[] target, int offset, int lengthMax) throws IOException {
-        fill();
-        int length = Math.min(lengthMax, tail - head);
-        System.arraycopy(buffer, head, target, offset, length);
-        head += length;
-        return length;
+        if (stream.available() == 0) {
+            receive();
+        }
+        return stream.take(target, offset, lengthMax);
     }
 
-    private void fill() throws IOException {
-        if (head == tail) {
-            int length = in.read(buffer);
-            if (length < 0) {
-                throw new EOFException("the server has closed the connection");
-            }
-            head = 0;
-            tail = length;
-            receivedBytes += length;
+    private void receive() throws IOException {
+        int length = in.read(buffer);
+        if (length < 0) {
+            throw new EOFException("the server has closed the connection");
         }
+        stream.add(buffer, length);
+        receivedBytes += length;
     }
 
     /// Number of bytes that were read.
     long position() {
-        return receivedBytes - (tail - head);
+        return receivedBytes - stream.available();
     }
 
     /// Closes TCP directly: the farewell of TLS could wait for a server that does not read.

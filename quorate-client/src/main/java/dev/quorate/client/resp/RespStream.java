@@ -17,6 +17,10 @@ public final class RespStream {
     private static final int REPLY_BYTES_MAX = 64 << 20;
     private static final int DEPTH_MAX = 16;
 
+    /// The longest array, less the room for one piece.
+    private static final int STRING_BYTES_MAX = Integer.MAX_VALUE - (1 << 20);
+
+    private final boolean isBinary;
     private byte[] buffer = new byte[BUFFER_BYTES];
     private int start;
     private int end;
@@ -28,6 +32,21 @@ public final class RespStream {
     private long replyBytes;
 
     private record OpenArray(boolean isPush, int size, List<RespValue> values) {}
+
+    /// A stream of the replies of a node, which have at most 64 MiB each.
+    public RespStream() {
+        this(/* isBinary= */ false);
+    }
+
+    private RespStream(boolean isBinary) {
+        this.isBinary = isBinary;
+    }
+
+    /// A stream of the data of any Redis server. Each bulk string is a [RespValue.Binary] of up to
+    /// 2 GiB, and a reply may have any number of them.
+    public static RespStream binary() {
+        return new RespStream(/* isBinary= */ true);
+    }
 
     /// Encodes a command.
     public static byte[] encode(List<String> words) {
@@ -45,9 +64,10 @@ public final class RespStream {
 
     /// Adds received bytes.
     public void add(byte[] bytes, int length) {
-        if (end + length > buffer.length) {
+        if (length > buffer.length - end) {
             int kept = end - start;
-            byte[] next = new byte[Math.max(BUFFER_BYTES, 2 * (kept + length))];
+            long wanted = Math.max(BUFFER_BYTES, 2L * (kept + length));
+            byte[] next = new byte[(int) Math.min(wanted, Integer.MAX_VALUE - 8)];
             System.arraycopy(buffer, start, next, 0, kept);
             buffer = next;
             start = 0;
@@ -57,13 +77,33 @@ public final class RespStream {
         end += length;
     }
 
+    /// The number of bytes that were added, and neither decoded nor taken.
+    public int available() {
+        return end - start;
+    }
+
+    /// Takes bytes between two replies that are not RESP, such as a snapshot for a replica.
+    ///
+    /// @return their number
+    public int take(byte[] target, int offset, int lengthMax) {
+        int length = Math.min(lengthMax, available());
+        System.arraycopy(buffer, start, target, offset, length);
+        start += length;
+        rewind();
+        return length;
+    }
+
     /// The next complete reply; null for none.
     ///
     /// @throws IllegalStateException if the bytes are not RESP
     public @Nullable RespValue next() {
         while (true) {
-            if (replyBytes + end - start > REPLY_BYTES_MAX) {
+            if (!isBinary && replyBytes + end - start > REPLY_BYTES_MAX) {
                 throw new IllegalStateException("a reply exceeds " + REPLY_BYTES_MAX + " bytes");
+            }
+            // Redis sends line feeds while it prepares a snapshot
+            while (open.isEmpty() && start < end && buffer[start] == '\n') {
+                start++;
             }
             at = start;
             int depth = open.size();
@@ -148,6 +188,14 @@ public final class RespStream {
         if (end - at < length + 2) {
             return null;
         }
+        if (buffer[at + length] != '\r' || buffer[at + length + 1] != '\n') {
+            throw new IllegalStateException("a string of a reply is longer than announced");
+        }
+        if (isBinary) {
+            at += length + 2;
+            return new RespValue.Binary(
+                    FeedBytes.of(Arrays.copyOfRange(buffer, at - length - 2, at - 2)));
+        }
         String text = new String(buffer, at, length, UTF_8);
         FeedBytes raw =
                 text.indexOf('\uFFFD') < 0
@@ -168,9 +216,9 @@ public final class RespStream {
         return null;
     }
 
-    private static int size(String text) {
+    private int size(String text) {
         long size = number(text);
-        if (size < -1 || size > REPLY_BYTES_MAX) {
+        if (size < -1 || size > (isBinary ? STRING_BYTES_MAX : REPLY_BYTES_MAX)) {
             throw new IllegalStateException("a reply has the length " + size);
         }
         return (int) size;

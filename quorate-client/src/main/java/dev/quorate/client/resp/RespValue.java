@@ -11,7 +11,8 @@ public sealed interface RespValue {
     /// A string in UTF-8.
     record Text(String value) implements RespValue {}
 
-    /// Any other string, which only the change feed has.
+    /// Any other string, as in the change feed, and each bulk string of a [RespStream#binary]
+    /// stream.
     record Binary(FeedBytes value) implements RespValue {}
 
     /// An array, or the keys and values of a map.

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.quorate.changes.FeedBytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +45,26 @@ class RespStreamTest {
             }
         }
         return all;
+    }
+
+    @Test
+    void aBinaryStreamHasLargeStringsAndOtherBytesBetweenItsReplies() {
+        int length = 65 << 20;
+        RespStream stream = RespStream.binary();
+        for (String piece :
+                List.of("\n\n+OK\r\nraw$2\r\nOK\r\n$" + length, "\r\n", "x".repeat(length))) {
+            stream.add(piece.getBytes(UTF_8), piece.length());
+        }
+        byte[] raw = new byte[3];
+
+        assertThat(stream.next()).isEqualTo(new RespValue.Text("OK"));
+        assertThat(stream.take(raw, 0, 3)).isEqualTo(3);
+        assertThat(raw).asString(UTF_8).isEqualTo("raw");
+        assertThat(stream.next()).isEqualTo(new RespValue.Binary(FeedBytes.of("OK")));
+        assertThat(stream.next()).isNull();
+        stream.add("\r\n".getBytes(UTF_8), 2);
+        assertThat(Objects.requireNonNull(stream.next()).textLength()).isEqualTo(length);
+        assertThat(stream.available()).isZero();
     }
 
     @Test

@@ -9,8 +9,6 @@ import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.client.QuorateClient;
 import dev.quorate.client.RemoteLock;
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

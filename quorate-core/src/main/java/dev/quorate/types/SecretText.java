@@ -31,8 +31,8 @@ public final class SecretText {
     /// Neighbours that are frequent in random text, and rare in words.
     private static final Pattern MIXED = Pattern.compile("(?=[a-z][A-Z]|[a-zA-Z]\\d|\\d[a-zA-Z])");
 
-    /// An object in a block comment, or its first line after the marker of a comment. Parsers of PEM
-    /// skip all text around objects, and would find these.
+    /// An object in a block comment, or its first line after the marker of a comment. Parsers of
+    /// PEM skip all text around objects, and would find these.
     private static final Pattern DISABLED_PEM =
             Pattern.compile(
                     "(?m)^\\h*(?s:/\\*.*?\\*/|<!--.*?-->|<#.*?#>|\\{#.*?#}|\\(\\*.*?\\*\\))\\h*$"

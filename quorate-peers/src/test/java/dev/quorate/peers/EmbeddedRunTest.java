@@ -24,9 +24,7 @@ class EmbeddedRunTest {
 
     /// Without etcd, which is a program of its own.
     @ParameterizedTest
-    @EnumSource(
-            mode = EnumSource.Mode.EXCLUDE,
-            names = "ETCD")
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ETCD")
     void everySystemAcknowledgesWrites(EmbeddedRun.Kind kind) throws Exception {
         int groups = 2;
         try (PeerSystem system = kind.start(new Setup(directory, groups))) {

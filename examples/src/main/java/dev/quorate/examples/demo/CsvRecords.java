@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/// Reads a CSV file (RFC 4180): commas between the fields, and a header as the first row. Blank rows
-/// are skipped. Methods throw a [BadDataFile].
+/// Reads a CSV file (RFC 4180): commas between the fields, and a header as the first row. Blank
+/// rows are skipped. Methods throw a [BadDataFile].
 final class CsvRecords {
     private static final String HEADER_FIRST = "; the first row must name the columns";
     private static final CsvFactory CSV =

@@ -54,7 +54,8 @@ class DemoFilesTest {
                         "\uFEFF" + CLEAN,
                         CLEAN.replace("\n", "\r\n"),
                         "\n" + CLEAN.replace("\n", "\n\n,,,,\n"),
-                        "Name,IATA,State,Longitude,Latitude\n\"Zürich, Kloten\", ZRH ,ZH,8.5,47.5,")) {
+                        "Name,IATA,State,Longitude,Latitude\n"
+                                + "\"Zürich, Kloten\", ZRH ,ZH,8.5,47.5,")) {
             Path file = Files.writeString(directory.resolve("a.csv"), text);
             assertThat(DemoFiles.airports(file)).as(text).containsExactly(ZURICH);
         }

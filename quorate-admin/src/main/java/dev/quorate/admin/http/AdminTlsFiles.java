@@ -2,14 +2,12 @@ package dev.quorate.admin.http;
 
 import dev.quorate.node.config.QuorateConfig.AdminTls;
 import dev.quorate.transport.PemIdentity;
-import dev.quorate.types.SecretText;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;

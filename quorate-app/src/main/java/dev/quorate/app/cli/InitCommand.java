@@ -2,8 +2,8 @@ package dev.quorate.app.cli;
 
 import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.app.cluster.TextInput;
 import dev.quorate.app.cluster.EngineKind;
+import dev.quorate.app.cluster.TextInput;
 import dev.quorate.node.Founders;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.directory.StartRefused;

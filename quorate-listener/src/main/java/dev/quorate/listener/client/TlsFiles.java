@@ -1,7 +1,6 @@
 package dev.quorate.listener.client;
 
 import dev.quorate.transport.PemIdentity;
-import dev.quorate.types.SecretText;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -93,8 +92,7 @@ public final class TlsFiles {
             if (clientAuthority != null) {
                 String trusted = PemIdentity.text(clientAuthority);
                 builder.trustManager(
-                                new ByteArrayInputStream(
-                                        trusted.getBytes(StandardCharsets.UTF_8)))
+                                new ByteArrayInputStream(trusted.getBytes(StandardCharsets.UTF_8)))
                         .clientAuth(ClientAuth.REQUIRE);
             }
             return new Loaded(builder.build(), identity.chain());

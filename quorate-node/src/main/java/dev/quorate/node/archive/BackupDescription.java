@@ -1,10 +1,7 @@
 package dev.quorate.node.archive;
 
-import dev.quorate.backup.BackupManifest;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.UserText;
 import java.io.IOException;
@@ -48,42 +45,8 @@ public record BackupDescription(
     private static final String CHECKSUM = "description-checksum";
     private static final int FIRST_FORMAT = 2;
 
-    /// Earlier releases must refuse the rows of an application.
-    private static final int APPLICATION_FORMAT = 3;
-
-    /// The store at cluster version 4. Earlier releases would load its databases as keys of
-    /// database 0, and would not update its rank indexes.
-    private static final int V4_FORMAT = 4;
-
-    /// Any backup at cluster version 5. Its rows would stop the replicas of earlier releases.
-    private static final int V5_FORMAT = 5;
-
-    /// Any backup at cluster version 6. Its rows may be compressed.
-    private static final int V6_FORMAT = 6;
-
-    /// The format of a new backup.
-    ///
-    /// @param clusterVersion as of the cut, or later
-    static int formatOf(int clusterVersion, BackupManifest manifest) {
-        if (ClusterFeature.ARCHIVE_HISTORIES.isIn(clusterVersion)) {
-            return V6_FORMAT;
-        }
-        if (ClusterFeature.CORRECTED_ROWS.isIn(clusterVersion)) {
-            return V5_FORMAT;
-        }
-        int ofStore = ClusterFeature.DATABASES.isIn(clusterVersion) ? V4_FORMAT : FIRST_FORMAT;
-        return manifest.isOfStore() ? ofStore : APPLICATION_FORMAT;
-    }
-
-    /// The lowest cluster version that can use the rows; 0 for any.
-    public int clusterVersion() {
-        return switch (format) {
-            case V4_FORMAT -> ClusterVersion.V4;
-            case V5_FORMAT -> ClusterVersion.V5;
-            case V6_FORMAT -> ClusterVersion.V6;
-            default -> 0;
-        };
-    }
+    /// The format of new backups, whose rows may be compressed.
+    static final int FORMAT = 6;
 
     /// The log time of the last write, to the second.
     public Instant time() {
@@ -168,14 +131,17 @@ public record BackupDescription(
         try {
             values.load(new StringReader(UserText.decode(content.toByteArray())));
         } catch (IllegalArgumentException notText) {
-            throw new BackupFailed(file + " is damaged, or not UTF-8 text: save it as UTF-8, or use another backup", notText);
+            throw new BackupFailed(
+                    file
+                            + " is damaged, or not UTF-8 text: save it as UTF-8, or use another"
+                            + " backup",
+                    notText);
         }
         String format = values.getProperty("format", "");
         if (!format.matches("[%d-%d]".formatted(FIRST_FORMAT, V6_FORMAT))) {
             throw new BackupFailed(
                     "%s has format %s; this build reads formats %s to %s"
-                            .formatted(
-                                    file, values.getProperty("format"), FIRST_FORMAT, V6_FORMAT));
+                            .formatted(file, values.getProperty("format"), FIRST_FORMAT, FORMAT));
         }
         BackupDescription found =
                 new BackupDescription(

@@ -68,7 +68,7 @@ public final class SecretText {
         for (int i = 0; i < lines.size(); i++) {
             if (!lines.get(i).isBlank() && !isWholeSecret(lines.get(i).strip())) {
                 throw new IllegalArgumentException(
-                        "has text in line %d that is neither a comment nor a generated secret: begin a comment with #, and give a passphrase a file of one line that begins with a letter or digit"
+                        "has text in line %d that is neither a comment nor random Base64 or hexadecimal digits: begin a comment with #, and give a passphrase a file of one line that begins with a letter or digit"
                                 .formatted(i + 1));
             }
         }

@@ -99,7 +99,7 @@ class KeyringTest {
     @Test
     void aBannerOrACommentOfAnotherLanguageIsRefused() {
         for (String line :
-                List.of("/".repeat(43), "// keys", "//KeysForTheBackupsOfTheProductionClustersX")) {
+                List.of("/".repeat(43), "// keys", "//keys/for/the/backups/of/production/europe")) {
             assertThatThrownBy(() -> keys(line + "\n" + OLD))
                     .hasMessageContainingAll("in line 1", "comments begin with #");
         }

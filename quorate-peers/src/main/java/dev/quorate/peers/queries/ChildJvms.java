@@ -26,6 +26,7 @@ final class ChildJvms implements AutoCloseable {
             List.of(
                     "-Xmx1g",
                     "-XX:+UseSerialGC",
+                    "--add-modules=jdk.incubator.vector",
                     "--enable-native-access=ALL-UNNAMED",
                     "--sun-misc-unsafe-memory-access=allow");
 

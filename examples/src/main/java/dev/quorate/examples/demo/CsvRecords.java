@@ -55,7 +55,8 @@ final class CsvRecords {
             int count = Collections.frequency(names, column);
             if (count != 1) {
                 String cause = count == 0 ? "the header lacks " : "the header repeats ";
-                throw new BadDataFile(file.path(), headerLine, cause + column + HEADER_FIRST);
+                String name = column.isEmpty() ? "an empty name" : column;
+                throw new BadDataFile(file.path(), headerLine, cause + name + HEADER_FIRST);
             }
         }
         if (rows.size() == 1) {

@@ -44,6 +44,11 @@ final class OwnTable {
         List<String> fields =
                 records.stream().flatMap(one -> one.fields().keySet().stream()).distinct().toList();
         if (!isJson) {
+            if (fields.stream().anyMatch(REAL.asMatchPredicate())) {
+                throw new BadDataFile(
+                        path.toString(),
+                        "the first row has a number; it must name the columns, such as year_2020");
+            }
             fields.forEach(field -> requireClearNumbers(field, records));
         }
         try {

@@ -48,6 +48,12 @@ class DemoFilesTest {
     }
 
     @Test
+    void aTableWithoutAHeaderIsRefused(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("a.csv"), "ZRH,47.5\nGVA,46.2\n");
+        assertThatThrownBy(() -> OwnTable.read(file)).hasMessageContaining("must name the columns");
+    }
+
+    @Test
     void layoutsGiveTheSameRows(@TempDir Path directory) throws IOException {
         for (String text :
                 List.of(

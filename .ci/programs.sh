@@ -15,6 +15,7 @@ command -v chromium >/dev/null && command -v chromedriver >/dev/null || missing+
 command -v ip >/dev/null && command -v nft >/dev/null || missing+=(iproute2 nftables)
 compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || command -v postgres >/dev/null || missing+=(postgresql)
 command -v cc >/dev/null || missing+=(gcc libc6-dev)
+command -v xz >/dev/null || missing+=(xz-utils)
 command -v socat >/dev/null && command -v ps >/dev/null || missing+=(socat procps)
 command -v debootstrap >/dev/null && command -v systemd-nspawn >/dev/null || missing+=(debootstrap systemd-container)
 if [ ${#missing[@]} -gt 0 ]; then

@@ -23,7 +23,8 @@ public record StandbyState(
     /// The setting with a sentence about the last promotion of this cluster.
     public static final String PROMOTED = "cluster.promoted";
 
-    /// The setting with the id of the cluster whose standby this one was at that promotion.
+    /// The setting with the id of the cluster from which this one has last taken over: its source,
+    /// or its standby after a reopening by force.
     public static final String SOURCE = "cluster.promoted-from";
 
     /// A source stores a segment every ten minutes, also while it is idle.

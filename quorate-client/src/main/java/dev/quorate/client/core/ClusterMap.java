@@ -26,6 +26,10 @@ final class ClusterMap {
     private String cluster = "";
     private String role = "";
     private String source = "";
+
+    /// Whether the client has found a cluster open. Only that ties it to its data.
+    private boolean wasOpen;
+
     private final Set<String> former = new LinkedHashSet<>();
     private long logMicros;
     private @Nullable ClientTime received;
@@ -42,10 +46,10 @@ final class ClusterMap {
     enum Relation {
         /// The client's own, or the first one that it reaches.
         OWN,
-        /// An open cluster with the data of the client's own: its promoted standby, or the cluster
-        /// that serves instead of the standby that the client has reached.
+        /// An open cluster with the data of the client's own: one that has taken over from it. Any
+        /// open one, if the client has reached only closed ones.
         SUCCESSOR,
-        /// A source or standby of the client's own that it must not use now.
+        /// A closed cluster, or one from which the client's own has taken over.
         RELATED
     }
 
@@ -60,19 +64,21 @@ final class ClusterMap {
         return textAt(info, ROLE).equals("NEW");
     }
 
-    /// @throws IllegalStateException if the reply is malformed, or from an unrelated cluster
+    /// @throws IllegalStateException if the reply is malformed, or from an unrelated open cluster
     Relation relationOf(RespValue info) {
         String id = info.at(1).text();
         if (cluster.isEmpty() || cluster.equals(id)) {
             return Relation.OWN;
         }
+        if (isClosedRole(textAt(info, ROLE))) {
+            return Relation.RELATED;
+        }
         String itsSource = textAt(info, SOURCE);
-        boolean isOfSource = !source.isEmpty() && (source.equals(id) || source.equals(itsSource));
-        boolean succeeds = itsSource.equals(cluster) || (isOfSource && role.equals("STANDBY"));
-        if (succeeds && !isClosedRole(textAt(info, ROLE))) {
+        if (!wasOpen || role.equals("STANDBY") || itsSource.equals(cluster)) {
             return Relation.SUCCESSOR;
         }
-        if (succeeds || isOfSource || former.contains(id)) {
+        if (former.contains(id)
+                || (!source.isEmpty() && (source.equals(id) || source.equals(itsSource)))) {
             return Relation.RELATED;
         }
         throw new IllegalStateException(
@@ -128,6 +134,7 @@ final class ClusterMap {
         logMicros = info.at(2).number();
         cluster = id;
         role = textAt(info, ROLE);
+        wasOpen |= !isClosed();
         source = textAt(info, SOURCE);
         received = now;
         isTimeDoubted = false;

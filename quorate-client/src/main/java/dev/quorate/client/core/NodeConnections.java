@@ -322,7 +322,7 @@ final class NodeConnections {
             drop(
                     connection,
                     "TRYAGAIN",
-                    "it belongs to a standby or source of this client's cluster",
+                    "it belongs to a closed cluster, or to one that this client's has replaced",
                     /* isFinal= */ false);
             return;
         }

@@ -275,6 +275,35 @@ class ClusterChangeTest {
     }
 
     @Test
+    void aStandbyThatFollowsNothingYetBindsNoClient() {
+        east.source = "";
+        for (int seed = 0; seed < 8; seed++) {
+            open.clear();
+            core = clientOf(seed, "w:1", "e:1");
+            write("k");
+            reply(west, "+1");
+        }
+
+        assertThat(ends).hasSize(8).allMatch(CallEnd.Replied.class::isInstance);
+    }
+
+    @Test
+    void aClientReturnsToASourceThatHasTakenOverFromItsStandby() {
+        write("a");
+        reply(west, "+1");
+        handOver();
+        write("b");
+        reply(east, "+2");
+        stop(east);
+
+        west.role = "ACTIVE";
+        west.source = "east";
+        write("c");
+
+        assertThat(west.last()).matches(beginning("Q.WRITE t c"));
+    }
+
+    @Test
     void locksAreLostAndTheirSessionIsNotNamedInThePromotedCluster() {
         SessionClaim.Spec spec =
                 new SessionClaim.Spec(SessionClaim.Kind.LOCK, "x", "", 60 * SECOND, 60 * SECOND);

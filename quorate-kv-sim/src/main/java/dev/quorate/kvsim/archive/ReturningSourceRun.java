@@ -144,6 +144,12 @@ public final class ReturningSourceRun {
                         <= IssuedNumbers.last(standby.view, SimSite.SEQUENCE)) { // S9
             throw cluster.unsafe("the source may issue the numbers of its standby again");
         }
+        if (!standby.cluster
+                .id()
+                .toString()
+                .equals(source.view.settings().get(StandbyState.SOURCE))) { // C14
+            throw cluster.unsafe("the clients of the standby would not return to the source");
+        }
     }
 
     /// Ends all nodes of the source, and leaves its clients running.

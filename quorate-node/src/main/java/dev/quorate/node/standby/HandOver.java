@@ -16,6 +16,7 @@ import dev.quorate.node.archive.ArchivePlan;
 import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.types.VShardId;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ public record HandOver(StandbyHost host, ArchiveTiming timing) {
     /// @return the state of one that has
     private @Nullable HandOverState check() {
         MetadataView view = host.state().closedStates().confirmedView();
-        StandbyCommands.requireVersion(view);
+
         ClosedState closed = ClosedState.in(view);
         if (closed instanceof HandOverState begun
                 && (begun.endsArchive() || begun.stage() == HandOverState.Stage.CLOSING)) {
@@ -134,7 +135,8 @@ public record HandOver(StandbyHost host, ArchiveTiming timing) {
         boolean isClosed = shards.close(all);
         if (state.stage() == HandOverState.Stage.REOPENING) {
             shards.withdraw(all);
-            states.replace(state, null, state.standby().isEmpty() ? List.of() : skipping(view));
+            states.replace(
+                    state, null, state.standby().isEmpty() ? List.of() : takingOver(state, view));
         } else if (isClosed) {
             states.replace(
                     state,
@@ -144,12 +146,20 @@ public record HandOver(StandbyHost host, ArchiveTiming timing) {
         }
     }
 
-    /// Rule S9: a promoted standby may have issued numbers, if only to a job under `whileLeader`.
-    /// It has skipped by its own clock, which may be ahead, so this cluster skips a further gap.
-    private List<MetadataEntry> skipping(MetadataView view) {
-        return SavedMetadata.of(view)
-                .skippingNumbers(host.state().nowMicros() + IssuedNumbers.GAP)
-                .floors()
-                .entries(view);
+    /// The entries with which a source takes over from a standby that may have been promoted.
+    private List<MetadataEntry> takingOver(HandOverState state, MetadataView view) {
+        // Rule S9: it may have issued numbers, if only to a job under `whileLeader`. It has skipped
+        // by its own clock, which may be ahead, so this cluster skips a further gap.
+        List<MetadataEntry> entries =
+                new ArrayList<>(
+                        SavedMetadata.of(view)
+                                .skippingNumbers(host.state().nowMicros() + IssuedNumbers.GAP)
+                                .floors()
+                                .entries(view));
+        // rule C14: its clients return to a cluster that names it
+        entries.add(
+                new MetadataEntry.SetClusterSetting(
+                        StandbyState.SOURCE, Promotion.clusterOf(state.standby())));
+        return entries;
     }
 }

@@ -42,6 +42,11 @@ final class Promotion {
         return host.view().cluster() + "/" + state.number();
     }
 
+    /// The id of the cluster in a result of [#nameOf].
+    static String clusterOf(String name) {
+        return name.split("/", 2)[0];
+    }
+
     /// Why a promotion that seals is refused at a head; empty if it is not.
     static String refusal(
             ArchiveSegment.@Nullable Header head,

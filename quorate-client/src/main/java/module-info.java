@@ -10,4 +10,6 @@ module dev.quorate.client {
     requires static tools.jackson.databind;
 
     exports dev.quorate.client;
+    exports dev.quorate.client.resp to
+            quorate.app;
 }

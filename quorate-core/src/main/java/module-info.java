@@ -51,6 +51,11 @@ module dev.quorate.core {
             dev.quorate.storage;
     exports dev.quorate.metadata.rules to
             dev.quorate.node;
+    exports dev.quorate.olddata to
+            dev.quorate.kv,
+            dev.quorate.listener,
+            dev.quorate.node,
+            dev.quorate.tables;
     exports dev.quorate.read to
             dev.quorate.entities,
             dev.quorate.admin,

@@ -20,9 +20,9 @@ import dev.quorate.node.health.ProblemList;
 import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.placement.Layout;
 import dev.quorate.transport.LinkStats;
+import dev.quorate.transport.Links;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -185,12 +185,11 @@ final class Reports {
     }
 
     private static NodeReport.Link link(LinkStats link, boolean isRelayed) {
-        FeatureSet common = link.features();
         return new NodeReport.Link(
                 link.peer().value(),
                 link.up(),
                 isRelayed ? "relayed" : reach(link),
-                common == null ? 0 : common.protocol(),
+                link.up() ? Links.PROTOCOL : 0,
                 link.rttMicros(),
                 link.bytesOut(),
                 link.framesOut(),

@@ -33,7 +33,7 @@ public final class PrivateFiles {
     /// elsewhere may be shared with other programs, and are not changed.
     ///
     /// @throws CommandFailure if a secret stays readable at the node's first start. Later that is a
-    ///   warning, because earlier releases accepted it, and an upgrade must not stop a node
+    ///   warning, because a restart must not stop a node that has run
     static void protect(QuorateConfig config) throws IOException {
         NodeDirectory node = new NodeDirectory(config.directory());
         if (node.isBlank() || !DurableFiles.isPosix(node.root())) {

@@ -1,10 +1,9 @@
 package dev.quorate.app;
 
-import com.tngtech.archunit.core.domain.JavaCodeUnit;
-import com.tngtech.archunit.core.domain.JavaMember;
-import java.util.function.Predicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -51,9 +51,9 @@ final class ApiSurface {
                     "sim.StateMachineContract",
                     "transport.JoinToken");
 
-    /// What the manuals teach since cluster version 4 in packages that are not API as a whole, or
-    /// whose jars have no descriptor: appliers of metadata, recovery from Java, the reading of a
-    /// replaced state, and tables.
+    /// What the manuals teach in packages that are not API as a whole, or whose jars have no
+    /// descriptor: appliers of metadata, recovery from Java, the reading of a replaced state, and
+    /// tables.
     private static final Pattern TAUGHT =
             Pattern.compile(
                     "(metadata\\.(CacheApplier|CatalogChange|CatalogHistory"
@@ -69,7 +69,6 @@ final class ApiSurface {
                     "api.CauseWords",
                     "entity.EntityFormats",
                     "entity.EntityType",
-                    "entity.HandlerCode",
                     "entity.LogTime",
                     "entity.StoredType",
                     "node.EntityClient",
@@ -99,14 +98,16 @@ final class ApiSurface {
     }
 
     /// The names of the API's own classes and of those that their signatures name, without the
-/// internal parts.
-static List<String> promised(JavaClasses build, InternalParts internal) {
+    /// internal parts.
+    static List<String> promised(JavaClasses build, InternalParts internal) {
         Stream<JavaClass> taught = build.stream().filter(ApiSurface::isTaught);
         return Stream.concat(declared(build), taught)
                 .filter(type -> !internal.hasClass(type.getName()))
-.flatMap(type -> Stream.concat(Stream.of(type), namedBy(type, member -> !isIn(internal, member))))
-.map(JavaClass::getName)
-.filter(name -> !internal.hasClass(name))
+                .flatMap(type ->
+                        Stream.concat(
+                                Stream.of(type), namedBy(type, member -> !isIn(internal, member))))
+                .map(JavaClass::getName)
+                .filter(name -> !internal.hasClass(name))
                 .distinct()
                 .sorted()
                 .toList();
@@ -126,20 +127,22 @@ static List<String> promised(JavaClasses build, InternalParts internal) {
 
     /// Quorate's classes in the supertypes and the public and protected members of a class.
     static Stream<JavaClass> namedBy(JavaClass type) {
-return namedBy(type, _ -> true);
-}
+        return namedBy(type, _ -> true);
+    }
 
-private static Stream<JavaClass> namedBy(JavaClass type, Predicate<JavaMember> counts) {
+    private static Stream<JavaClass> namedBy(JavaClass type, Predicate<JavaMember> counts) {
         List<JavaType> header = new ArrayList<>(type.getInterfaces());
         type.getSuperclass().ifPresent(header::add);
         header.addAll(type.getTypeParameters());
         Set<JavaClass> named = new HashSet<>();
         header.forEach(part -> named.addAll(part.getAllInvolvedRawTypes()));
         type.getMembers().stream()
-                .filter(ApiSurface::isVisible).filter(counts)
+                .filter(ApiSurface::isVisible)
+                .filter(counts)
                 .forEach(member -> named.addAll(member.getAllInvolvedRawTypes()));
         type.getCodeUnits().stream()
-                .filter(ApiSurface::isVisible).filter(counts)
+                .filter(ApiSurface::isVisible)
+                .filter(counts)
                 .forEach(member -> named.addAll(member.getExceptionTypes()));
         return named.stream().filter(one -> isOurs(one) && isVisible(one));
     }
@@ -174,7 +177,12 @@ private static Stream<JavaClass> namedBy(JavaClass type, Predicate<JavaMember> c
                 || modifiers.contains(JavaModifier.PROTECTED);
     }
 
-private static boolean isIn(InternalParts internal, JavaMember member) {
-return internal.hasMember(member.getOwner().getName(), member.getName(), member instanceof JavaCodeUnit code ? code.getRawParameterTypes().size() : InternalParts.FIELD);
-}
+    private static boolean isIn(InternalParts internal, JavaMember member) {
+        return internal.hasMember(
+                member.getOwner().getName(),
+                member.getName(),
+                member instanceof JavaCodeUnit code
+                        ? code.getRawParameterTypes().size()
+                        : InternalParts.FIELD);
+    }
 }

@@ -26,7 +26,7 @@ final class InternalParts {
     static final String CONSTRUCTOR = "<init>";
 
     /// The number of parameters of a field.
-static final int FIELD = -1;
+    static final int FIELD = -1;
 
     /// Overloads with equally many parameters are internal only if all are.
     private final Map<String, Boolean> isInternal = new HashMap<>();
@@ -34,12 +34,24 @@ static final int FIELD = -1;
     /// Parses the sources.
     InternalParts(List<Path> sources) throws IOException {
         JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
-        try (StandardJavaFileManager files = javac.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
-            JavacTask task = (JavacTask) javac.getTask(null, files, null, List.of("-proc:none"), null, files.getJavaFileObjectsFromPaths(sources));
+        try (StandardJavaFileManager files =
+                javac.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
+            JavacTask task =
+                    (JavacTask)
+                            javac.getTask(
+                                    null,
+                                    files,
+                                    null,
+                                    List.of("-proc:none"),
+                                    null,
+                                    files.getJavaFileObjectsFromPaths(sources));
             for (CompilationUnitTree unit : task.parse()) {
                 for (Tree type : unit.getTypeDecls()) {
                     if (type instanceof ClassTree declared) {
-                        add(Trees.instance(task), new TreePath(new TreePath(unit), type), unit.getPackageName() + "." + declared.getSimpleName());
+                        add(
+                                Trees.instance(task),
+                                new TreePath(new TreePath(unit), type),
+                                unit.getPackageName() + "." + declared.getSimpleName());
                     }
                 }
             }
@@ -49,7 +61,8 @@ static final int FIELD = -1;
     /// @param type a binary name
     boolean hasClass(String type) {
         int nested = type.lastIndexOf('$');
-        return isInternal.getOrDefault(type, false) || (nested >= 0 && hasClass(type.substring(0, nested)));
+        return isInternal.getOrDefault(type, false)
+                || (nested >= 0 && hasClass(type.substring(0, nested)));
     }
 
     boolean hasMember(String type, String name, int parameters) {
@@ -63,8 +76,15 @@ static final int FIELD = -1;
             TreePath inner = new TreePath(path, member);
             switch (member) {
                 case ClassTree nested -> add(trees, inner, name + "$" + nested.getSimpleName());
-                case MethodTree method -> isInternal.merge(key(name, method.getName(), method.getParameters().size()), isMarked(trees, inner, method.getModifiers()), Boolean::logicalAnd);
-                case VariableTree field -> isInternal.put(key(name, field.getName(), FIELD), isMarked(trees, inner, field.getModifiers()));
+                case MethodTree method ->
+                        isInternal.merge(
+                                key(name, method.getName(), method.getParameters().size()),
+                                isMarked(trees, inner, method.getModifiers()),
+                                Boolean::logicalAnd);
+                case VariableTree field ->
+                        isInternal.put(
+                                key(name, field.getName(), FIELD),
+                                isMarked(trees, inner, field.getModifiers()));
                 default -> {}
             }
         }
@@ -77,6 +97,7 @@ static final int FIELD = -1;
     private static boolean isMarked(Trees trees, TreePath path, ModifiersTree modifiers) {
         String comment = trees.getDocComment(path);
         return (comment != null && comment.lines().anyMatch(line -> line.strip().equals("@hidden")))
-                || modifiers.getAnnotations().stream().anyMatch(one -> one.getAnnotationType().toString().equals("Deprecated"));
+                || modifiers.getAnnotations().stream()
+                        .anyMatch(one -> one.getAnnotationType().toString().equals("Deprecated"));
     }
 }

@@ -2,13 +2,6 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import japicmp.model.JApiChangeStatus;
-import java.util.TreeSet;
-import java.util.SortedSet;
-import java.io.InputStream;
-import java.io.File;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.quorate.client.QuorateClient;
 import dev.quorate.indexes.EntityTable;
@@ -21,12 +14,15 @@ import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.model.AccessModifier;
 import japicmp.model.JApiBehavior;
+import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiHasAccessModifier;
 import japicmp.model.JApiMethod;
 import japicmp.model.JApiParameter;
+import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.StringWriter;
 import java.lang.reflect.Modifier;
 import java.net.URL;
@@ -38,6 +34,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
@@ -46,7 +44,8 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
-import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,40 +60,46 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleasedApiIT {
     @TempDir private Path directory;
 
-private FileSystem sources;
-private InternalParts internal;
+    private FileSystem sources;
+    private InternalParts internal;
 
-@BeforeEach
-void openSources() throws IOException {
-sources = FileSystems.newFileSystem(ReleasedProgram.latest().sources());
-}
+    @BeforeEach
+    void openSources() throws IOException {
+        sources = FileSystems.newFileSystem(ReleasedProgram.latest().sources());
+    }
 
-@AfterEach
-void closeSources() throws IOException {
-sources.close();
-}
+    @AfterEach
+    void closeSources() throws IOException {
+        sources.close();
+    }
 
-private List<Path> sourcesIn(String directories) throws IOException {
-try (Stream<Path> files = Files.walk(sources.getPath("/"))) {
-return files.filter(file -> file.toString().matches(directories + "/java/dev/.*\\.java")).toList();
-}
-}
+    private List<Path> sourcesIn(String directories) throws IOException {
+        try (Stream<Path> files = Files.walk(sources.getPath("/"))) {
+            return files.filter(
+                            file -> file.toString().matches(directories + "/java/dev/.*\\.java"))
+                    .toList();
+        }
+    }
 
-@Test
-void theApiHasOnlyTheListedChanges() throws Exception {
-internal = new InternalParts(sourcesIn("/quorate-[^/]*/src/main"));
-List<String> promised = promised();
-SortedSet<String> changes = new TreeSet<>(foundByJapicmp(promised));
-changes.addAll(changedShapes(promised));
+    @Test
+    void theApiHasOnlyTheListedChanges() throws Exception {
+        internal = new InternalParts(sourcesIn("/quorate-[^/]*/src/main"));
+        List<String> promised = promised();
+        SortedSet<String> changes = new TreeSet<>(foundByJapicmp(promised));
+        changes.addAll(changedShapes(promised));
 
-try (InputStream list = getClass().getResourceAsStream("/released/api-changes.txt")) {
-assertThat(changes.stream().map(ApiSurface::shortName)).containsExactlyInAnyOrderElementsOf(
-new String(list.readAllBytes(), StandardCharsets.UTF_8).lines().filter(line -> !line.isEmpty() && !line.startsWith("#")).toList());
-}
-}
+        try (InputStream list = getClass().getResourceAsStream("/released/api-changes.txt")) {
+            assertThat(changes.stream().map(ApiSurface::shortName))
+                    .containsExactlyInAnyOrderElementsOf(
+                            new String(list.readAllBytes(), StandardCharsets.UTF_8)
+                                    .lines()
+                                    .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                                    .toList());
+        }
+    }
 
-private List<String> foundByJapicmp(List<String> promised) throws Exception {
-ReleasedProgram release = ReleasedProgram.latest();
+    private List<String> foundByJapicmp(List<String> promised) throws Exception {
+        ReleasedProgram release = ReleasedProgram.latest();
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.setNoAnnotations(true);
@@ -136,26 +141,34 @@ ReleasedProgram release = ReleasedProgram.latest();
             for (String name : promised) {
                 List<String> shape = shape(released.loadClass(name));
                 try {
-List<String> present = shape(getClass().getClassLoader().loadClass(name));
-shape.stream().filter(part -> !present.contains(part)).forEach(part -> changes.add(name + ": other " + part.substring(0, part.indexOf(" ["))));
-} catch (ClassNotFoundException _) {
-changes.add(name + ": CLASS_REMOVED");
-}
-}
-}
-return changes;
+                    List<String> present = shape(getClass().getClassLoader().loadClass(name));
+                    shape.stream()
+                            .filter(part -> !present.contains(part))
+                            .forEach(part ->
+                                    changes.add(
+                                            name
+                                                    + ": other "
+                                                    + part.substring(0, part.indexOf(" ["))));
+                } catch (ClassNotFoundException _) {
+                    changes.add(name + ": CLASS_REMOVED");
+                }
+            }
+        }
+        return changes;
     }
 
     @Test
     void releasedExamplesAndTheirTestsCompile() throws Exception {
         JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
-        try (
-                StandardJavaFileManager files =
-                        javac.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
+        try (StandardJavaFileManager files =
+                javac.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
             List<Path> classPath = currentJars();
-// for the libraries of tests
-Pattern.compile(File.pathSeparator).splitAsStream(System.getProperty("java.class.path")).map(Path::of).forEach(classPath::add);
-files.setLocationFromPaths(StandardLocation.CLASS_PATH, classPath);
+            // for the libraries of tests
+            Pattern.compile(File.pathSeparator)
+                    .splitAsStream(System.getProperty("java.class.path"))
+                    .map(Path::of)
+                    .forEach(classPath::add);
+            files.setLocationFromPaths(StandardLocation.CLASS_PATH, classPath);
             files.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(directory));
             StringWriter errors = new StringWriter();
 
@@ -166,7 +179,8 @@ files.setLocationFromPaths(StandardLocation.CLASS_PATH, classPath);
                                     null,
                                     List.of("-proc:none"),
                                     null,
-                                    files.getJavaFileObjectsFromPaths(sourcesIn("/examples/src/(main|test)")))
+                                    files.getJavaFileObjectsFromPaths(
+                                            sourcesIn("/examples/src/(main|test)")))
                             .call();
 
             assertThat(isCompiled).as("%s", errors).isTrue();
@@ -207,7 +221,8 @@ files.setLocationFromPaths(StandardLocation.CLASS_PATH, classPath);
 
     private List<String> promised() throws IOException {
         try (JarFile jar = new JarFile(ReleasedProgram.latest().jar().toFile())) {
-            List<String> promised = ApiSurface.promised(new ClassFileImporter().importJar(jar), internal);
+            List<String> promised =
+                    ApiSurface.promised(new ClassFileImporter().importJar(jar), internal);
             assertThat(promised)
                     .contains("dev.quorate.node.Quorate", "dev.quorate.core.NodeInput$Reach")
                     .contains(Relation.class.getName(), MetadataApplier.class.getName())
@@ -237,10 +252,10 @@ files.setLocationFromPaths(StandardLocation.CLASS_PATH, classPath);
     }
 
     private Stream<String> breaks(JApiClass type) {
-String name = type.getFullyQualifiedName();
-if (type.getChangeStatus() == JApiChangeStatus.REMOVED) {
-return breaks(name, type);
-}
+        String name = type.getFullyQualifiedName();
+        if (type.getChangeStatus() == JApiChangeStatus.REMOVED) {
+            return breaks(name, type);
+        }
         return Stream.of(
                         breaks(name, type),
                         breaks(name, type.getSuperclass()),
@@ -251,12 +266,14 @@ return breaks(name, type);
                                                 one)),
                         type.getFields().stream()
                                 .filter(ReleasedApiIT::wasVisibleOrIsNew)
-                                .filter(one -> !internal.hasMember(name, one.getName(), InternalParts.FIELD))
-.flatMap(one -> breaks(name + "." + one.getName(), one)),
+                                .filter(one ->
+                                        !internal.hasMember(
+                                                name, one.getName(), InternalParts.FIELD))
+                                .flatMap(one -> breaks(name + "." + one.getName(), one)),
                         Stream.concat(type.getConstructors().stream(), type.getMethods().stream())
                                 .filter(ReleasedApiIT::wasVisibleOrIsNew)
                                 .filter(one -> !isInternal(name, one))
-.flatMap(one -> memberBreaks(name, one)))
+                                .flatMap(one -> memberBreaks(name, one)))
                 .flatMap(found -> found);
     }
 
@@ -267,10 +284,13 @@ return breaks(name, type);
     }
 
     private boolean isInternal(String type, JApiBehavior member) {
-return internal.hasMember(type, member instanceof JApiMethod ? member.getName() : InternalParts.CONSTRUCTOR, member.getParameters().size());
-}
+        return internal.hasMember(
+                type,
+                member instanceof JApiMethod ? member.getName() : InternalParts.CONSTRUCTOR,
+                member.getParameters().size());
+    }
 
-private static Stream<String> memberBreaks(String type, JApiBehavior member) {
+    private static Stream<String> memberBreaks(String type, JApiBehavior member) {
         String name =
                 type
                         + "."
@@ -297,7 +317,9 @@ private static Stream<String> memberBreaks(String type, JApiBehavior member) {
             shape.add(
                     "permits "
                             + Stream.of(type.getPermittedSubclasses())
-                                    .map(Class::getName).filter(name -> !internal.hasClass(name)).sorted()
+                                    .map(Class::getName)
+                                    .filter(name -> !internal.hasClass(name))
+                                    .sorted()
                                     .toList());
         } else if (type.isInterface()) {
             shape.add(

@@ -64,7 +64,7 @@ final class ReleasedProgram {
     }
 
     Path sources() {
-return home.resolve("sources.zip");
+        return home.resolve("sources.zip");
     }
 
     /// The release's classes and the third-party libraries.
@@ -99,7 +99,8 @@ return home.resolve("sources.zip");
                 directory, command("start", "--quiet", "--dir", directory.toString()));
     }
 
-    /// The command line of the current build, with this program in place of its classes and libraries.
+    /// The command line of the current build, with this program in place of its classes and
+    /// libraries.
     List<String> command(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(JavaCommand.of(arguments));
         // belongs to the current classes

@@ -31,8 +31,7 @@ class RollingUpgradeIT {
     @Test
     void nothingIsLostAndNodesCanReturnUntilTheUpgradeIsFinalized() throws Exception {
         ReleasedProgram release = ReleasedProgram.latest();
-        try (Fleet fleet =
-                new Fleet(directory, release, "--groups", Integer.toString(GROUPS))) {
+        try (Fleet fleet = new Fleet(directory, release, "--groups", Integer.toString(GROUPS))) {
             List<String> plain = new ArrayList<>();
             for (int i = 1; i <= Fleet.NODES; i++) {
                 plain.add(fleet.addPlainPort(i));

@@ -109,8 +109,7 @@ public final class QuorateClient implements Locks, AutoCloseable {
 
         /// Another deadline for each call than 10 seconds; at most 4 minutes.
         ///
-        /// The nodes keep the result of a write until the client acknowledges it; before cluster
-        /// version 6, until 5 seconds after its deadline.
+        /// The nodes keep the result of a write until the client acknowledges it.
         public Builder deadline(Duration limit) {
             deadline = limit;
             return this;

@@ -195,8 +195,8 @@ public interface StateMachine extends AutoCloseable {
         return scan();
     }
 
-    /// Identifies the encoding of the rows of a scan. From cluster version 5 on, only replicas with
-    /// the same value are compared.
+    /// Identifies the encoding of the rows of a scan. Only replicas with the same value are
+    /// compared.
     ///
     /// @hidden
     default long stateFormat() {

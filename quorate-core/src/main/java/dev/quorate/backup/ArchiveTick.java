@@ -3,7 +3,6 @@ package dev.quorate.backup;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,14 +33,6 @@ public record ArchiveTick(long archivedMicros, long bytesMax, Kind kind, long de
     /// A plain tick.
     public ArchiveTick(long archivedMicros, long bytesMax) {
         this(archivedMicros, bytesMax, Kind.PLAIN, 0);
-    }
-
-    /// The lowest cluster version in which it may be logged.
-    public int version() {
-        return (kind == Kind.PLAIN
-                        ? ClusterFeature.CLUSTER_ARCHIVE
-                        : ClusterFeature.ARCHIVE_HISTORIES)
-                .since();
     }
 
     /// Encodes the command.

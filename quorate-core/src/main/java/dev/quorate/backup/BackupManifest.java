@@ -11,7 +11,6 @@ import dev.quorate.read.ExportRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
@@ -61,25 +60,18 @@ public record BackupManifest(
                     List.of(ExportRequest.STORE), List.of(), List.of(), SavedMetadata.NONE);
 
     /// The formats of a cluster, from those of its machines. They name the cluster versions whose
-    /// pieces earlier releases cannot load.
-    public static List<String> formatsAt(int clusterVersion, List<String> ofMachines) {
+    /// pieces it can load, as the manifests of stored backups do.
+    public static List<String> formatsOf(List<String> ofMachines) {
         List<String> formats = new ArrayList<>(ofMachines);
-        boolean hasTables = ofMachines.stream().anyMatch(one -> one.startsWith(TABLES));
-        if (hasTables && ClusterFeature.TABLE_DECLARATIONS.isIn(clusterVersion)) {
+        if (ofMachines.stream().anyMatch(one -> one.startsWith(TABLES))) {
             formats.add("tables of cluster version 5");
-        }
-        if (hasTables && ClusterFeature.COLUMN_BOUNDS.isIn(clusterVersion)) {
             formats.add("tables of cluster version 6");
         }
-        if (ofMachines.contains("services")
-                && ClusterFeature.ANY_TEXT_IN_STATES.isIn(clusterVersion)) {
+        if (ofMachines.contains("services")) {
             formats.add("services of cluster version 6");
-        }
-        if (ofMachines.contains("services") && ClusterFeature.EXACT_JSON.isIn(clusterVersion)) {
             formats.add("services of cluster version 7");
         }
-        if (ofMachines.contains(ExportRequest.ENTITIES)
-                && ClusterFeature.TASK_SCHEDULING.isIn(clusterVersion)) {
+        if (ofMachines.contains(ExportRequest.ENTITIES)) {
             formats.add("entities of cluster version 7");
         }
         return List.copyOf(formats);
@@ -153,7 +145,7 @@ public record BackupManifest(
 
     /// The formats that the data of a cluster may have, from those of its machines.
     public static List<String> formatsIn(MetadataView view, List<String> ofMachines) {
-        return formatsAt(view.version(), usedIn(view, ofMachines));
+        return formatsOf(usedIn(view, ofMachines));
     }
 
     /// Whether both are equal, apart from the numbers that were issued.

@@ -53,8 +53,6 @@ public final class MachineExports {
                 views.release(KIND, number);
                 yield Bytes.EMPTY;
             }
-            case ExportRequest.RecordChanges _, ExportRequest.ReadChanges _ ->
-                    ExportRequest.Changes.UNKNOWN.encode();
         };
     }
 

@@ -18,7 +18,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the entries that load [SavedMetadata] into group 0. Needs cluster version 4.
+/// Chooses the entries that load [SavedMetadata] into group 0.
 ///
 /// Each entry counts itself in the registry with a compare-and-set, and is rejected unless its
 /// restore is loading. So each takes effect once, although any node may continue the restore, and

@@ -3,7 +3,6 @@ package dev.quorate.check;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
@@ -43,8 +42,7 @@ public sealed interface CheckEntry {
     default Bytes encode() {
         BytesWriter out = new BytesWriter().u8(Prefixes.OfEntry.CHECK.code());
         return switch (this) {
-            case Compare(int version) ->
-                    out.u8(!ClusterFeature.CONTENT_DIGESTS.isIn(version) ? 0 : 2).finish();
+            case Compare(int version) -> out.u8(2).finish();
             case Replace(long repair, Member source) ->
                     out.u8(1)
                             .i64(repair)

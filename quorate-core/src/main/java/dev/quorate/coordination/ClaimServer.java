@@ -14,7 +14,6 @@ import dev.quorate.metadata.TimedHold;
 import dev.quorate.metadata.UnknownFields;
 import dev.quorate.metadata.rules.ClientRules;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Moment;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
@@ -99,14 +98,6 @@ public final class ClaimServer implements CoordinationMachine {
         settings = new ServedSettings(context, confirmation, this::propose);
     }
 
-    /// The refusal of all commands at an earlier cluster version.
-    public static ClaimReply.Invalid unsupported(int version) {
-        return new ClaimReply.Invalid(
-                Outcome.Code.UNSUPPORTED.name(),
-                "this needs cluster version %d, and the cluster is at %d; upgrade all nodes"
-                        .formatted(ClusterFeature.CLIENT_SESSIONS.since(), version));
-    }
-
     @Override
     public void observe(Moment now, long clusterMicros, long latestMicros, MetadataView view) {
         context.observe(
@@ -127,14 +118,6 @@ public final class ClaimServer implements CoordinationMachine {
     }
 
     private void serve(ServedCall call, ClaimRequest request) {
-        if (!ClusterFeature.CLIENT_SESSIONS.isIn(context.view.version())) {
-            if (confirmation.covers(call)) {
-                call.finish(unsupported(context.view.version()));
-            } else {
-                confirmation.await(call, () -> serve(call, request));
-            }
-            return;
-        }
         switch (request) {
             case ClaimRequest.Open open -> open(call, open);
             case ClaimRequest.Renew renew -> renewals.add(call, renew);
@@ -182,7 +165,6 @@ public final class ClaimServer implements CoordinationMachine {
         }
     }
 
-    /// A node that has not seen cluster version 6 queues the claim, and the client releases it.
     private void tryLock(ServedCall call, ClaimRequest.Try attempt) {
         claim(
                 call,
@@ -193,7 +175,7 @@ public final class ClaimServer implements CoordinationMachine {
                         attempt.name(),
                         Bytes.EMPTY,
                         Duration.ZERO),
-                ClusterFeature.CLIENT_PROTOCOL_2.isIn(context.view.version()));
+                /* isTry= */ true);
     }
 
     private void claim(ServedCall call, ClaimRequest.Claim claim, boolean isTry) {

@@ -3,7 +3,6 @@ package dev.quorate.coordination;
 import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,10 +50,7 @@ final class ClaimSteps implements PendingCall.Steps {
                                     lock.name(),
                                     Bytes.EMPTY,
                                     Math.min(call.replyUntilNanos, context.nanos + replyNanos));
-                    claim.isTry =
-                            context.nanos >= call.untilNanos
-                                    && ClusterFeature.CLIENT_PROTOCOL_2.isIn(
-                                            context.view.version());
+                    claim.isTry = context.nanos >= call.untilNanos;
                     return claim;
                 },
                 RegistryClaim::isFirst);

@@ -52,19 +52,6 @@ final class CommitSteps implements PendingCall.Steps {
     }
 
     private MetadataEntry wrapped() {
-        if (entry instanceof CatalogEntry.Once) {
-            return entry;
-        }
-        // at cluster version 1, a change of the catalog must be refused and not applied twice
-        return changesCatalog(entry)
-                ? context.once(entry, call.untilNanos)
-                : context.onceIfSupported(entry, call.untilNanos);
-    }
-
-    private static boolean changesCatalog(MetadataEntry entry) {
-        return entry instanceof MetadataEntry.CatalogDdl
-                || entry instanceof MetadataEntry.CatalogDdlAudited
-                || (entry instanceof MetadataEntry.Batch batch
-                        && batch.entries().stream().anyMatch(CommitSteps::changesCatalog));
+        return entry instanceof CatalogEntry.Once ? entry : context.once(entry, call.untilNanos);
     }
 }

@@ -9,7 +9,6 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.RequestId;
 import java.time.Duration;
 import java.util.Comparator;
@@ -166,12 +165,5 @@ final class CoordinationContext {
                 Math.min((untilNanos - nanos) / 1_000 + CLOCK_ERROR_MICROS, RequestId.VALID_MICROS);
         long createdMicros = Math.max(0, logMicros + lastsMicros - RequestId.VALID_MICROS);
         return new CatalogEntry.Once(RequestId.create(createdMicros / 1_000, random), entry);
-    }
-
-    /// Like [#once], but leaves the entry as it is at cluster version 1, which lacks the wrapper.
-    MetadataEntry onceIfSupported(MetadataEntry entry, long untilNanos) {
-        return !ClusterFeature.REQUEST_IDS_IN_METADATA.isIn(view.version())
-                ? entry
-                : once(entry, untilNanos);
     }
 }

@@ -130,7 +130,7 @@ final class DescriptorGrant {
         expiry = Validity.NONE;
         isReleaseInDoubt = false;
         release =
-                context.onceIfSupported(
+                context.once(
                         new DescriptorChange.LeaseRelease(
                                 context.self.node(),
                                 context.self.incarnation(),

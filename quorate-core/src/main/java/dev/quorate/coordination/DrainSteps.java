@@ -9,16 +9,12 @@ import dev.quorate.metadata.DescriptorChange;
 import dev.quorate.metadata.DescriptorId;
 import dev.quorate.metadata.DescriptorTable;
 import dev.quorate.metadata.MetadataEntry;
-import dev.quorate.types.ClusterFeature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Drains a descriptor. While it waits, it renews a short-lived *attempt* that refuses new leases.
 /// Only success records a lasting drain, so a failed attempt or a crash leaves other drains as they
 /// are.
-///
-/// Before cluster version 4, attempts share the descriptor's one drain; a failed one restores what
-/// it has found.
 final class DrainSteps implements PendingCall.Steps {
     private static final long ATTEMPT_MICROS = 10_000_000;
     private static final long LASTS_MICROS = 50 * 60_000_000L;
@@ -39,8 +35,6 @@ final class DrainSteps implements PendingCall.Steps {
     private final long endNanos;
     private Phase phase = Phase.READING;
     private RetriedProposal proposal;
-    private boolean sharesDrain;
-    private DescriptorTable.@Nullable Drain found;
     private boolean hasBegun;
     private boolean mayBeComplete;
     private long renewNanos;
@@ -78,8 +72,6 @@ final class DrainSteps implements PendingCall.Steps {
             return;
         }
         if (proposal.isVisible()) {
-            sharesDrain = !ClusterFeature.OWNED_DRAINS.isIn(context.view.version());
-            found = lasting();
             renew();
         } else {
             call.fail(proposal.refusal());
@@ -91,14 +83,9 @@ final class DrainSteps implements PendingCall.Steps {
     private void renew() {
         long expiresAtMicros = context.logMicros + ATTEMPT_MICROS;
         MetadataEntry entry =
-                sharesDrain
-                        ? context.onceIfSupported(
-                                new DescriptorChange.DrainStart(
-                                        descriptor, highest(), expiresAtMicros),
-                                context.nanos)
-                        : new DescriptorChange.DrainAttempt(
-                                new DescriptorTable.Drain(descriptor, upToVersion, expiresAtMicros),
-                                attempt);
+                new DescriptorChange.DrainAttempt(
+                        new DescriptorTable.Drain(descriptor, upToVersion, expiresAtMicros),
+                        attempt);
         proposal = new RetriedProposal(context, entry);
         renewNanos = context.nanos + SECOND_NANOS;
         phase = Phase.WAITING;
@@ -113,13 +100,10 @@ final class DrainSteps implements PendingCall.Steps {
                     new DescriptorChange.DrainStart(
                             descriptor, highest(), context.logMicros + LASTS_MICROS);
             propose(
-                    sharesDrain
-                            ? start
-                            : new MetadataEntry.Batch(
-                                    List.of(
-                                            start,
-                                            new DescriptorChange.DrainWithdrawal(
-                                                    descriptor, attempt))));
+                    new MetadataEntry.Batch(
+                            List.of(
+                                    start,
+                                    new DescriptorChange.DrainWithdrawal(descriptor, attempt))));
             phase = Phase.COMPLETING;
         } else if (context.isDue(hasBegun ? call.untilNanos : call.replyUntilNanos)) {
             if (!hasBegun) {
@@ -155,29 +139,8 @@ final class DrainSteps implements PendingCall.Steps {
             phase = Phase.ENDED;
             return;
         }
-        propose(
-                sharesDrain
-                        ? restoration()
-                        : new DescriptorChange.DrainWithdrawal(descriptor, attempt));
+        propose(new DescriptorChange.DrainWithdrawal(descriptor, attempt));
         phase = Phase.WITHDRAWING;
-    }
-
-    private MetadataEntry restoration() {
-        DescriptorTable.Drain present = lasting();
-        boolean isCompletedMeanwhile =
-                present != null
-                        && (found == null || present.expiresAtMicros() != found.expiresAtMicros());
-        if (isCompletedMeanwhile || highest() > upToVersion) {
-            return TICK;
-        }
-        MetadataEntry end = new DescriptorChange.DrainEnd(descriptor);
-        return found == null || present == null
-                ? end
-                : new MetadataEntry.Batch(
-                        List.of(
-                                end,
-                                new DescriptorChange.DrainStart(
-                                        descriptor, found.upToVersion(), found.expiresAtMicros())));
     }
 
     private void awaitWithdrawal() {
@@ -193,8 +156,7 @@ final class DrainSteps implements PendingCall.Steps {
 
     private void propose(MetadataEntry entry) {
         proposal =
-                new RetriedProposal(
-                        context, context.onceIfSupported(entry, context.nanos + BACKGROUND_NANOS));
+                new RetriedProposal(context, context.once(entry, context.nanos + BACKGROUND_NANOS));
     }
 
     private boolean isUnused() {

@@ -6,7 +6,6 @@ import dev.quorate.api.Outcome;
 import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.SequenceEntries;
-import dev.quorate.types.ClusterFeature;
 
 /// Drops a sequence: reads its current state, and removes it on condition that it is unchanged.
 final class DropSteps implements PendingCall.Steps {
@@ -53,14 +52,7 @@ final class DropSteps implements PendingCall.Steps {
 
     private void drop() {
         MetadataEntry entry = SequenceEntries.dropping(context.view, sequence);
-        if (!ClusterFeature.SEQUENCE_QUOTA.isIn(context.view.version())) {
-            call.fail(
-                    new CallResult.Refused(
-                            Outcome.Code.UNSUPPORTED,
-                            Outcome.Retry.LATER,
-                            "dropping a sequence needs cluster version 5: finish the upgrade"
-                                    + " first"));
-        } else if (entry == null) {
+        if (entry == null) {
             call.finish(PendingCall.DONE);
         } else if (IssuedNumbers.last(context.view, sequence) > LAST_MAX) {
             call.fail(

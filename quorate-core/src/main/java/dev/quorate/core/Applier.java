@@ -9,6 +9,7 @@ import dev.quorate.raft.RaftInput;
 import dev.quorate.raft.SnapshotMeta;
 import dev.quorate.session.GroupEntry;
 import dev.quorate.shard.Tick;
+import dev.quorate.types.ClusterVersion;
 import java.util.List;
 import java.util.Objects;
 
@@ -32,6 +33,11 @@ interface Applier {
     /// [GroupReplica#restoreFailed] follows.
     void restore(GroupReplica group, SnapshotMeta meta);
 
+    /// Whether the leader may propose ticks and run timers.
+    default boolean mayTick() {
+        return true;
+    }
+
     /// The kind of tick to propose after the previous one.
     default Tick nextTick(Tick previous) {
         return Tick.UNSPECIFIED;
@@ -54,8 +60,13 @@ interface Applier {
         }
 
         @Override
+        public boolean mayTick() {
+            return ClusterVersion.isServed(metadata.view().version()); // O1
+        }
+
+        @Override
         public Tick nextTick(Tick previous) {
-            return previous.next(metadata.view().version());
+            return previous.next();
         }
 
         @Override

@@ -46,9 +46,6 @@ final class Clocks {
     private final long periodNanos;
     private final Map<NodeId, Sample> samples = new TreeMap<>();
 
-    /// The peers that cannot be queried.
-    private final TreeSet<NodeId> tooOld = new TreeSet<>();
-
     private List<NodeId> peers = List.of();
     private Moment last;
     private long askedNanos;
@@ -93,10 +90,9 @@ final class Clocks {
     }
 
     /// Whether peers have confirmed the corrected clock since the start, and since its last jump
-    /// ahead. Otherwise log time may be behind. Beside a peer that is too old, that may never
-    /// happen, so nothing waits for it.
+    /// ahead. Otherwise log time may be behind.
     boolean isConfirmed() {
-        return (estimate.known() && !hasJumpedAhead) || !tooOld.isEmpty();
+        return estimate.known() && !hasJumpedAhead;
     }
 
     /// The estimate at the last step.
@@ -131,7 +127,6 @@ final class Clocks {
             return;
         }
         peers = next(view, hosted);
-        tooOld.retainAll(peers);
         evaluate();
         nextNanos = now + (peers.isEmpty() ? beatNanos : periodNanos);
         askedNanos = now;
@@ -175,10 +170,6 @@ final class Clocks {
         return List.copyOf(ring.subList(0, Math.min(PEERS_MAX, ring.size())));
     }
 
-    void unsupported(NodeId peer) {
-        tooOld.add(peer);
-    }
-
     void requested(NodeId from, ClockRequest ask) {
         turn.emit(
                 new NodeEffect.Send(
@@ -189,7 +180,6 @@ final class Clocks {
     /// clock jumped.
     void answered(NodeId from, ClockReply answered) {
         Moment now = turn.now();
-        tooOld.remove(from);
         long tookMicros = (now.nanos() - answered.askedNanos()) / 1_000;
         if (!peers.contains(from)
                 || answered.askedNanos() - jumpedNanos < 0

@@ -19,6 +19,7 @@ import dev.quorate.placement.SilentNodes;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.Raft;
 import dev.quorate.raft.RaftInput;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
@@ -129,6 +130,21 @@ final class ClusterController {
         if (upgrade != null) {
             entries.add(upgrade);
         }
+        if (ClusterVersion.isServed(view.version())) { // O1
+            addServing(view, entries);
+        }
+        for (MetadataEntry entry : entries) {
+            zero.step(
+                    new RaftInput.Propose(
+                            NO_REQUEST, Entry.Kind.COMMAND, MetadataCodec.encode(entry)));
+        }
+        if (!entries.isEmpty()) {
+            proposedIndex = raft.lastPosition().index();
+        }
+    }
+
+    /// Adds the moves of vShards, and the removal of what has expired.
+    private void addServing(MetadataView view, List<MetadataEntry> entries) {
         entries.addAll(GroupMerges.next(view));
         entries.addAll(RegistryRules.expired(view, turn.now().wallMicros() - LATE_MICROS));
         if (entries.isEmpty()) {
@@ -141,14 +157,6 @@ final class ClusterController {
         }
         entries.addAll(Leftovers.removals(view));
         entries.addAll(ClientRules.expired(view, turn.now().wallMicros() - LATE_MICROS));
-        for (MetadataEntry entry : entries) {
-            zero.step(
-                    new RaftInput.Propose(
-                            NO_REQUEST, Entry.Kind.COMMAND, MetadataCodec.encode(entry)));
-        }
-        if (!entries.isEmpty()) {
-            proposedIndex = raft.lastPosition().index();
-        }
     }
 
     private List<PlacementStep> placement(MetadataView view, SilentNodes silence) {

@@ -96,9 +96,7 @@ final class DiskReserve {
 
     private void report(long now) {
         DiskAlerts alerts = new DiskAlerts(view.get());
-        if (alerts.areActive()
-                && now - reportAtNanos >= 0
-                && !Objects.equals(own, alerts.of(self))) {
+        if (now - reportAtNanos >= 0 && !Objects.equals(own, alerts.of(self))) {
             reportAtNanos = now + PERIOD_NANOS;
             reports.accept(MetadataCodec.encode(alerts.replacement(self, own)));
         }
@@ -208,7 +206,7 @@ final class DiskReserve {
     private boolean isNeeded(GroupId group) {
         DiskAlerts alerts = new DiskAlerts(view.get());
         GroupInfo info = view.get().routing().group(group);
-        if (info == null || !alerts.areActive()) {
+        if (info == null) {
             return true;
         }
         int able = 0;
@@ -225,6 +223,6 @@ final class DiskReserve {
 
     /// Whether a group's data may grow, although this node is full.
     private boolean mayGrowElsewhere(GroupId group) {
-        return new DiskAlerts(view.get()).areActive() && refusal(group) == null;
+        return refusal(group) == null;
     }
 }

@@ -13,7 +13,7 @@ import dev.quorate.raft.RaftInput;
 import dev.quorate.session.GroupEntry;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.SlotSet;
@@ -93,19 +93,12 @@ final class GroupEvaluations {
                 && (!isMarked() || raft.compacted().index() + 1 < mode.markerIndex());
     }
 
-    /// A view that does not have the group yet may be older than the cluster version.
-    private boolean usesEffects() {
-        return isMarked()
-                || ClusterFeature.ENTITY_EFFECTS.isIn(view.get().version())
-                || view.get().routing().group(group.id()) == null;
-    }
-
     /// Takes a message, and until the marker is applied also a step of a move.
     ///
     /// @return false if the request is appended as it is
     boolean takes(Request request) {
         boolean isMove = request.entry() instanceof GroupEntry.Move;
-        if (!(isMove ? !isMarked() : isMessage(request)) || !usesEffects()) {
+        if (!(isMove ? !isMarked() : isMessage(request))) {
             return false;
         }
         followRole();
@@ -127,17 +120,11 @@ final class GroupEvaluations {
     }
 
     /// Takes a tick that is due: the leader runs the timers (rule E9).
-    ///
-    /// @return false if the tick is appended
-    boolean takesTick() {
-        if (!usesEffects()) {
-            return false;
-        }
+    void takeTick() {
         followRole();
         if (timers == Timers.IDLE && raft.appliedIndex() >= lastTimerIndex) {
             timers = Timers.DUE;
         }
-        return true;
     }
 
     /// The index of the first effect that is not applied; [Long#MAX_VALUE] for none.
@@ -221,20 +208,12 @@ final class GroupEvaluations {
     /// from the vShard's row, but would take one without a row for their own (rule G4).
     private Predicate<VShardId> mayJoin(MetadataView known) {
         GroupId id = group.id();
-        return vshard ->
-                ClusterFeature.GROUP_EFFECTS.isIn(known.version())
-                        && id.equals(known.routing().groupOf(vshard));
+        return vshard -> id.equals(known.routing().groupOf(vshard));
     }
 
     /// The marker is appended again if it was refused, as during the pause of a backup.
     private void mark() {
-        if (!usesEffects()) {
-            // the view has caught up, and shows an older cluster version
-            if (timers == Timers.DUE) {
-                group.postponeTick(0);
-            }
-            reset();
-        } else if (ClusterFeature.ENTITY_EFFECTS.isIn(view.get().version())
+        if (ClusterVersion.isServed(view.get().version())
                 && raft.appliedIndex() >= markerIndex
                 && group.append(
                         null,

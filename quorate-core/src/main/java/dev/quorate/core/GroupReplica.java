@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// One replica on this node and the requests that wait for it. [Raft] decides what is in the log;
 /// this class executes its effects and completes the requests.
 final class GroupReplica {
+    /// The time after which a leader looks again whether it may propose a tick.
+    private static final long TICK_RETRY_MICROS = 500_000;
+
     private final int slot;
     private final ReplicaRecord record;
     private final Raft raft;
@@ -301,8 +304,12 @@ final class GroupReplica {
     void wakeup() {
         if (raft.isLeader() && !tickProposed && turn.now().wallMicros() >= tickAtMicros) {
             tickProposed = true;
-            if (evaluations == null || !evaluations.takesTick()) {
+            if (!applier.mayTick()) {
+                postponeTick(turn.now().wallMicros() + TICK_RETRY_MICROS);
+            } else if (evaluations == null) {
                 proposeTick();
+            } else {
+                evaluations.takeTick();
             }
         }
         step(new RaftInput.Wakeup());

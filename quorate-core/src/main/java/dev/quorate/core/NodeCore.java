@@ -160,6 +160,7 @@ public final class NodeCore {
     /// @param seenVersion the highest cluster version that this node has seen before
     /// @param hasOwnRouting see [dev.quorate.api.StateMachineFactory#hasOwnRouting]
     public void checkVShards(int seenVersion, boolean hasOwnRouting) {
+        check.seenVersion(seenVersion);
         turn.checkedWrites(new CheckedWrites(seenVersion, hasOwnRouting));
         if (!hasOwnRouting && ClusterFeature.ALL_VSHARDS_CHECKED.isIn(seenVersion)) {
             check.requireRouting();
@@ -318,7 +319,6 @@ public final class NodeCore {
             case NodeInput.Read read -> accept(null, read.requestId(), Content.of(read));
             case NodeInput.Cancel(long requestId) -> requests.cancelled(null, requestId);
             case NodeInput.NotSent news -> requests.notSent(news);
-            case NodeInput.ClockUnsupported(NodeId peer) -> clocks.unsupported(peer);
             case NodeInput.ChangeMembers change -> operators.changeMembers(change);
             case NodeInput.Transfer transfer -> operators.transfer(transfer);
             case NodeInput.Drain() -> registry.retire();

@@ -160,7 +160,6 @@ public sealed interface NodeEffect {
     /// @param attempt of the move
     /// @param number of the piece, from [#FIRST] on, or one of the other constants
     /// @param bytesMax approximate size of the piece
-    /// @param maySplit whether all nodes can load a large piece in parts
     /// @param move null if the machine is to copy only its data
     record CopyShard(
             GroupId group,
@@ -168,12 +167,11 @@ public sealed interface NodeEffect {
             long attempt,
             long number,
             int bytesMax,
-            boolean maySplit,
             ShardedStateMachine.@Nullable Move move)
             implements ForStateMachine {
-        /// A request for a whole piece.
+        /// A request for only the data.
         public CopyShard(GroupId group, VShardId vshard, long attempt, long number, int bytesMax) {
-            this(group, vshard, attempt, number, bytesMax, /* maySplit= */ false, /* move= */ null);
+            this(group, vshard, attempt, number, bytesMax, /* move= */ null);
         }
 
         /// Asks only for the vShard's row.

@@ -101,9 +101,6 @@ public sealed interface NodeInput {
     /// @param isLinked true if a link exists but its send queue is full
     record NotSent(NodeId to, long requestId, boolean isLinked) implements NodeInput {}
 
-    /// A linked peer is too old for a [PeerMessage.ClockRequest], so it will never answer one.
-    record ClockUnsupported(NodeId peer) implements NodeInput {}
-
     /// Everything up to and including the [NodeEffect.WriteLog] with this ticket is on stable
     /// storage.
     record Persisted(long ticket) implements NodeInput {}

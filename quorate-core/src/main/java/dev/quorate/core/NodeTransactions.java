@@ -4,6 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.metadata.Upgrade;
 import dev.quorate.transaction.CoordinatorEffect;
 import dev.quorate.transaction.CoordinatorInput;
 import dev.quorate.transaction.GrantMessage;
@@ -14,7 +15,6 @@ import dev.quorate.transaction.TransactionPort;
 import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.transaction.TransactionStatus.Event;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -100,16 +100,7 @@ final class NodeTransactions implements TransactionPort {
         if (!hasRouting()) {
             return NO_ROUTING;
         }
-        int version = parts.metadata().view().version();
-        return ClusterFeature.TRANSACTIONS.isIn(version)
-                ? null
-                : new Outcome.Rejected(
-                        Code.UNSUPPORTED,
-                        Retry.LATER,
-                        /* leader= */ null,
-                        "transactions need cluster version 4, and the cluster is at "
-                                + version
-                                + ": see `quorate upgrade`");
+        return Upgrade.rejection(parts.metadata().view());
     }
 
     void locksChanged(GroupReplica group, NodeInput.LocksChanged change) {

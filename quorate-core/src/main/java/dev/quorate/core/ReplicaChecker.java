@@ -19,6 +19,7 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.RaftInput;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.Moment;
@@ -123,7 +124,7 @@ final class ReplicaChecker {
     }
 
     private boolean isEnabled() {
-        return metadata.view().version() >= CheckEntry.VERSION;
+        return ClusterVersion.isServed(metadata.view().version());
     }
 
     long nextDeadlineNanos() {

@@ -4,19 +4,32 @@ import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Rejected;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.api.StateMachineFactory;
-import dev.quorate.check.CheckEntry;
 import dev.quorate.core.Request.Kind;
+import dev.quorate.metadata.CaTrustChange;
+import dev.quorate.metadata.CatalogEntry;
+import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.metadata.Decision;
+import dev.quorate.metadata.DescriptorChange;
+import dev.quorate.metadata.GroupMerge;
+import dev.quorate.metadata.JoinTokenTransition;
 import dev.quorate.metadata.MetadataCodec;
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataFormatException;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.metadata.MigrationChange;
+import dev.quorate.metadata.NodeKeyChange;
 import dev.quorate.metadata.ObserverRights;
+import dev.quorate.metadata.RegistryChange;
+import dev.quorate.metadata.RestoreStep;
+import dev.quorate.metadata.RoutingChange;
+import dev.quorate.metadata.TopologyChange;
+import dev.quorate.metadata.Upgrade;
+import dev.quorate.metadata.VShardMove;
 import dev.quorate.read.GroupQuery;
 import dev.quorate.session.GroupEntry;
-import dev.quorate.session.LoadParts;
-import dev.quorate.shard.ShardChange;
-import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.util.function.IntSupplier;
@@ -27,10 +40,17 @@ import org.jspecify.annotations.Nullable;
 final class RequestCheck {
     private ToIntFunction<Bytes> versionOf = command -> 1;
     private boolean needsRouting;
+    private int seenVersion;
 
     /// Makes data groups serve nothing until the view shows which vShards they had first (rule H1).
     void requireRouting() {
         needsRouting = true;
+    }
+
+    /// Sets the highest cluster version that this node has seen before its start. The view is older
+    /// while group 0 is replayed.
+    void seenVersion(int version) {
+        seenVersion = version;
     }
 
     /// Sets the function that gives the cluster version from which on a command may be in a log
@@ -41,14 +61,20 @@ final class RequestCheck {
 
     /// The refusal of a request; null if it is valid, and its sender may make it.
     @Nullable Rejected refusal(Request request, MetadataView view) {
-        if (needsRouting && !view.founded() && !request.group().equals(GroupId.METADATA)) {
+        boolean wasTooOld = seenVersion > 0 && !ClusterVersion.isServed(seenVersion); // O1
+        if ((needsRouting || wasTooOld)
+                && !view.founded()
+                && !request.group().equals(GroupId.METADATA)) {
             return new Rejected(
                     Code.NO_LEADER,
                     Retry.LATER,
                     /* leader= */ null,
                     "this node has not loaded the cluster's groups yet");
         }
-        Rejected refusal = refusal(request, view.version());
+        Rejected refusal = refusalBelowOldestVersion(request, view);
+        if (refusal == null) {
+            refusal = refusal(request, Math.max(seenVersion, view.version()));
+        }
         NodeId sender = request.origin();
         if (refusal != null
                 || sender == null
@@ -62,6 +88,54 @@ final class RequestCheck {
                                 view, sender, MetadataCodec.decode(request.payload()))
                 ? denial
                 : null;
+    }
+
+    /// Rule O1.
+    private @Nullable Rejected refusalBelowOldestVersion(Request request, MetadataView view) {
+        if (view.version() == 0
+                || ClusterVersion.isServed(Math.max(seenVersion, view.version()))
+                || problem(request) != null
+                || (request.group().equals(GroupId.METADATA)
+                        && (request.kind() != Kind.WRITE
+                                || isOfMembership(MetadataCodec.decode(request.payload()))))) {
+            return null;
+        }
+        return Upgrade.rejection(view);
+    }
+
+    /// Whether nodes may need an entry to join, return or be removed.
+    private static boolean isOfMembership(MetadataEntry entry) {
+        return switch (entry) {
+            case MetadataEntry.Batch batch ->
+                    batch.entries().stream().allMatch(RequestCheck::isOfMembership);
+            case CatalogEntry.Once once -> isOfMembership(once.entry());
+            case MetadataEntry.SetClusterSetting setting ->
+                    !ClusterSettings.isOfApplication(setting.key());
+            case MetadataEntry.ClusterVersionBump _,
+                    MetadataEntry.DenyNode _,
+                    MetadataEntry.PinNodeIdentity _,
+                    MetadataEntry.RevokeIdentity _,
+                    MetadataEntry.SetPlacement _,
+                    CaTrustChange _,
+                    Decision _,
+                    JoinTokenTransition _,
+                    MigrationChange _,
+                    NodeKeyChange _,
+                    RoutingChange _,
+                    TopologyChange _ ->
+                    true;
+            case MetadataEntry.CatalogDdl _,
+                    MetadataEntry.CatalogDdlAudited _,
+                    MetadataEntry.DropUnusedSettings _,
+                    MetadataEntry.SurrogateAlloc _,
+                    CatalogEntry _,
+                    DescriptorChange _,
+                    GroupMerge _,
+                    RegistryChange _,
+                    RestoreStep _,
+                    VShardMove _ ->
+                    false;
+        };
     }
 
     /// The refusal of a request; null if it is valid.
@@ -130,13 +204,11 @@ final class RequestCheck {
                                     ? ClusterFeature.BOUND_IDEMPOTENCY_KEYS.since()
                                     : 1,
                             versionOf.applyAsInt(write.command()));
-            case GroupEntry.Move(ShardChange change) ->
-                    LoadParts.isPart(change) ? ClusterFeature.SPLIT_PIECES.since() : change.since();
-            case GroupEntry.Transaction(TransactionEntry.Lock lock) when !lock.locks().isWhole() ->
-                    ClusterFeature.KEY_LOCKS.since();
-            case GroupEntry.Transaction _ -> ClusterFeature.TRANSACTIONS.since();
-            case GroupEntry.Acknowledge _ -> ClusterFeature.CLIENT_PROTOCOL_2.since();
-            case GroupEntry.Check _ -> CheckEntry.VERSION;
+            case GroupEntry.Move _,
+                    GroupEntry.Transaction _,
+                    GroupEntry.Acknowledge _,
+                    GroupEntry.Check _ ->
+                    ClusterVersion.OLDEST_SERVED;
             case GroupEntry.Malformed _ -> StateMachineFactory.UNKNOWN_VERSION;
         };
     }

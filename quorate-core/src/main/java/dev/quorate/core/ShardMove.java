@@ -14,8 +14,6 @@ import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -83,7 +81,6 @@ final class ShardMove {
     private final Attempts attempts;
     private final NodeId self;
     private Stage stage = Stage.LOOK;
-    private int clusterVersion = ClusterVersion.LATEST;
 
     // whether the move is to end without a hand-over, why, whether group 0 has that, and whether
     // the source's log has it
@@ -144,11 +141,6 @@ final class ShardMove {
         ShardMove move = new ShardMove(abandoned, () -> 0, self);
         move.stage = Stage.DISCARD;
         return move;
-    }
-
-    /// Sets the cluster version, which limits the steps that may be used.
-    void clusterVersion(int version) {
-        clusterVersion = version;
     }
 
     /// Whether the move waits for a target that does not take its steps.
@@ -213,14 +205,12 @@ final class ShardMove {
     }
 
     private ShardChange ofCopy(ShardChange step) {
-        return !ClusterFeature.NAMED_COPIES.isIn(clusterVersion) || pieces < 0
-                ? step
-                : new ShardChange.OfCopy(step, attempt, pieces);
+        return pieces < 0 ? step : new ShardChange.OfCopy(step, attempt, pieces);
     }
 
     private MetadataEntry cancellation() {
         MetadataEntry cancel = new VShardMove.Cancel(move.vshard(), move.epoch());
-        if (failure.isEmpty() || clusterVersion < Decision.VERSION) {
+        if (failure.isEmpty()) {
             return cancel;
         }
         String cause = "the move was cancelled: " + failure;
@@ -289,9 +279,7 @@ final class ShardMove {
 
     private void failed(long nowNanos) {
         isStalled |= isStepOfTarget();
-        if (stage == Stage.DISCARD
-                && isAborted
-                && ClusterFeature.ABANDONED_MOVES.isIn(clusterVersion)) {
+        if (stage == Stage.DISCARD && isAborted) {
             stage = Stage.ABANDON;
         }
         reconsider(nowNanos);

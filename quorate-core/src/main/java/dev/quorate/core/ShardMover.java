@@ -12,7 +12,7 @@ import dev.quorate.metadata.VShardMoves;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import java.util.List;
 import java.util.Map;
@@ -127,7 +127,7 @@ final class ShardMover {
                     // the state machine was closed, or the answer was lost with it
                     one.move.unknown(turn.now().nanos());
                 }
-                one.move.clusterVersion(view.version());
+
                 start(one);
             }
         }
@@ -136,8 +136,8 @@ final class ShardMover {
     /// Adds the moves that this node drives now, and drops the others.
     private void update(MetadataView view) {
         running.values().removeIf(one -> hasEnded(one, view.vshardMoves()));
-        // before version 4, group 0 accepts moves during a restore
-        if (view.version() < ShardChange.VERSION || RestoreState.in(view.settings()) != null) {
+        // group 0 of a cluster below version 4 has accepted moves during a restore
+        if (!ClusterVersion.isServed(view.version()) || RestoreState.in(view.settings()) != null) {
             return;
         }
         Set<GroupId> stalled = new TreeSet<>();
@@ -235,7 +235,6 @@ final class ShardMover {
                                 one.move.attempt(),
                                 number,
                                 pieceBytes(one),
-                                ClusterFeature.SPLIT_PIECES.isIn(metadata.view().version()),
                                 new ShardedStateMachine.Move(
                                         row.source(),
                                         metadata.view().routing().epochOf(row.vshard()),
@@ -252,12 +251,8 @@ final class ShardMover {
 
     /// A request may not take up more than a part of the room for requests.
     private int pieceBytes(Running one) {
-        // without parts, a large piece that ends with a large value would not fit into an entry
-        int wanted =
-                !ClusterFeature.SPLIT_PIECES.isIn(metadata.view().version())
-                        ? PieceSize.BYTES_MIN
-                        : one.pieceSize.bytes(running.size());
-        return Math.clamp(config.limits().requestBytesMax() / 8, 1, wanted);
+        return Math.clamp(
+                config.limits().requestBytesMax() / 8, 1, one.pieceSize.bytes(running.size()));
     }
 
     private void send(Running one, GroupId group, Request.Kind kind, Bytes payload) {

@@ -122,10 +122,6 @@ public final class AdmissionPolicy {
     }
 
     private Verdict register(MetadataView view, Inquiry inquiry) {
-        String refusal = inquiry.claim().roleRefusal(view);
-        if (!refusal.isEmpty()) {
-            return notYet(refusal);
-        }
         // group 0 rejects the entry if another node got this id first, perhaps with the same name
         NodeId next = new NodeId(view.topology().nextNodeId());
         for (NodeInfo member : view.topology().nodes()) {

@@ -1,12 +1,10 @@
 package dev.quorate.enrolment;
 
-import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.UnknownFields;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,14 +29,6 @@ public record Claim(
     /// Whether the node must never vote.
     boolean isObserver() {
         return NodeInfo.NO.equals(labels.get(NodeInfo.VOTER));
-    }
-
-    /// Why the cluster cannot have a node with this role; empty if it can.
-    String roleRefusal(MetadataView view) {
-        return isObserver() && !ClusterFeature.OBSERVERS.isIn(view.version())
-                ? "an observer can join once the upgrade of the cluster is finalized: older nodes"
-                        + " would let it vote"
-                : "";
     }
 
     /// This claim with the labels of the member that it replaces, such as its zone. Its role is its

@@ -152,9 +152,6 @@ public final class JoinTokenPolicy {
         if (!(view.ownerOf(claim.spkiSha256()) instanceof KeyOwner.Unknown)) {
             return new Refuse(Retry.NEVER, "the key was used before: make a new one");
         }
-        if (!claim.roleRefusal(view).isEmpty()) {
-            return new Refuse(Retry.LATER, claim.roleRefusal(view));
-        }
         if (leased(before, now)) {
             return new Refuse(
                     Retry.LATER,

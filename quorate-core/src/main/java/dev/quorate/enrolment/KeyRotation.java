@@ -5,7 +5,6 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeKeyChange;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.util.List;
 import java.util.Set;
@@ -88,9 +87,6 @@ public final class KeyRotation {
             return nowNanos - confirmNanos < 0
                     ? new Wait()
                     : new Propose(new NodeKeyChange.Confirm(self, used));
-        }
-        if (!next.isEmpty() && !ClusterFeature.KEY_ROTATION.isIn(view.version())) {
-            return giveUp("that needs cluster version 5: see `quorate upgrade`");
         }
         if (!next.isEmpty() && nowNanos - giveUpNanos >= 0) {
             return giveUp(obstacle(view));

@@ -58,7 +58,7 @@ public sealed interface QueryReply {
     /// The work has failed.
     record Failure(Outcome.Rejected cause) implements QueryReply {}
 
-    /// How the work has read tables of entities. No caller of an earlier release asks for these.
+    /// How the work has read tables of entities.
     default List<TableScan> scans() {
         return List.of();
     }

@@ -54,7 +54,7 @@ public record QueryRequest(
     ///
     /// @param snapshot the snapshot whose views are used; 0 for new ones
     /// @param operation null for none
-    /// @param keepsViews for a job; together with an operation it needs cluster version 5
+    /// @param keepsViews for a job
     public record Read(
             List<GroupPart> groups,
             ReadLevel level,

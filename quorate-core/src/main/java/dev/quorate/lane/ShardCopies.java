@@ -108,9 +108,8 @@ final class ShardCopies {
         ShardedStateMachine.Piece piece = open.copy().next(Math.max(1, request.bytesMax() - bytes));
         boolean isLast = piece.isLast() && bytes < request.bytesMax();
         int partBytes = Math.max(PART_BYTES_MIN, request.bytesMax());
-        if (!request.maySplit()
-                || (long) bytes + piece.content().length()
-                        <= Math.min(UNSPLIT_BYTES_MAX, (long) SPLIT_FACTOR * partBytes)) {
+        if ((long) bytes + piece.content().length()
+                <= Math.min(UNSPLIT_BYTES_MAX, (long) SPLIT_FACTOR * partBytes)) {
             return copied(request, sessions, piece.content(), results, isLast);
         }
         ShardTable shards = sessions.shards();

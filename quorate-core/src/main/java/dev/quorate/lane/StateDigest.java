@@ -13,7 +13,6 @@ import dev.quorate.read.HeldViews;
 import dev.quorate.session.SessionKey;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.transaction.LockRows;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.VShardId;
 import java.util.Objects;
@@ -41,10 +40,7 @@ final class StateDigest implements HeldViews.View {
         this.code = code;
         try {
             machine.remembered().forEach(row -> addRemembered(row, stampMicros));
-            format =
-                    !ClusterFeature.CONTENT_DIGESTS.isIn(clusterVersion)
-                            ? 0
-                            : machine.stateFormat();
+            format = machine.stateFormat();
             scan = machine.scan(clusterVersion);
             if (scan == null) {
                 finding = new Scanned(sum.digests(), /* hasData= */ false);

@@ -72,8 +72,7 @@ public sealed interface ClientChange extends RegistryChange {
         }
     }
 
-    /// Rejects its batch if the lock has a holder other than this claim (rule C8). Needs cluster
-    /// version 6.
+    /// Rejects its batch if the lock has a holder other than this claim (rule C8).
     ///
     /// @param session with `number`, the claim of a client that follows in the batch; 0 for a node
     record RequireFree(String name, long session, long number, UnknownFields unknown)

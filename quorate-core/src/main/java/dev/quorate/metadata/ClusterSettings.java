@@ -1,6 +1,6 @@
 package dev.quorate.metadata;
 
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.olddata.PastFeature;
 import dev.quorate.types.ClusterId;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -42,7 +42,7 @@ public final class ClusterSettings {
     public static final String PLACEMENT = "cluster.placement";
 
     /// Whether vShards are moved by load without a request: `auto`, or anything else for not. Free
-    /// text for the rules, because nodes of older builds apply it too.
+    /// text for the rules, because stored entries have set it unchecked.
     public static final String REBALANCE = "cluster.rebalance";
 
     /// Conditions on the nodes that have replicas, for all groups; with a group's number after a
@@ -107,7 +107,7 @@ public final class ClusterSettings {
         boolean isFixed =
                 key.equals(GROUPS)
                         || (key.equals(FIRST_LAYOUT)
-                                && isFoundedSince(settings, ClusterFeature.COMPACT_LAYOUT));
+                                && isFoundedSince(settings, PastFeature.COMPACT_LAYOUT));
         if (isFixed && present) {
             return invalid(key + " is written once, when the cluster is founded");
         }
@@ -142,8 +142,7 @@ public final class ClusterSettings {
         return next;
     }
 
-    private static boolean isFoundedSince(
-            SortedMap<String, String> settings, ClusterFeature feature) {
+    private static boolean isFoundedSince(SortedMap<String, String> settings, PastFeature feature) {
         String version = settings.getOrDefault(FIRST_VERSION, "");
         return isNumber(version, Integer.MAX_VALUE) && feature.isIn(Integer.parseInt(version));
     }

@@ -1,6 +1,6 @@
 package dev.quorate.metadata;
 
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.olddata.PastFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.Comparator;
@@ -104,7 +104,7 @@ public final class DescriptorTable {
 
     /// Maximum number of drains at a cluster version.
     public static int drainsMax(int version) {
-        return !ClusterFeature.MORE_DRAINS.isIn(version) ? DRAINS_MAX : 4 * DRAINS_MAX;
+        return !PastFeature.MORE_DRAINS.isIn(version) ? DRAINS_MAX : 4 * DRAINS_MAX;
     }
 
     /// All leases by descriptor and node; may include expired ones.

@@ -3,7 +3,6 @@ package dev.quorate.metadata;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
@@ -50,11 +49,6 @@ public record DiskAlerts(MetadataView view) {
         return new MetadataEntry.Batch(entries);
     }
 
-    /// Whether every node publishes its alerts.
-    public boolean areActive() {
-        return ClusterFeature.RESOURCE_ALERTS.isIn(view.version());
-    }
-
     /// Why the data of a group may not grow, as a sentence; null if it may.
     ///
     /// @param isLinked whether this node is another one, or has a link to it
@@ -67,7 +61,7 @@ public record DiskAlerts(MetadataView view) {
     public @Nullable String refusal(
             GroupId group, Predicate<NodeId> isLinked, Predicate<NodeId> isFull) {
         GroupInfo info = view.routing().group(group);
-        if (info == null || !areActive()) {
+        if (info == null) {
             return null;
         }
         List<NodeId> full = new ArrayList<>();

@@ -2,7 +2,6 @@ package dev.quorate.metadata;
 
 import dev.quorate.metadata.rules.TopologyRules;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
@@ -24,7 +23,6 @@ public final class Founding {
     /// Maximum number of data groups at founding.
     public static final int GROUPS_MAX = RoutingTable.GROUPS_MAX - 1;
 
-    private static final int GROUPS_MAX_BEFORE = 1024;
     private static final GroupId FIRST_GROUP = new GroupId(1);
 
     /// Maximum number of voters of group 0; all other nodes are learners of it.
@@ -42,11 +40,9 @@ public final class Founding {
     public static MetadataEntry.Batch batch(
             ClusterId cluster, List<NodeInfo> nodes, int groups, int replicationFactor) {
         List<NodeInfo> founders = founders(nodes, replicationFactor);
-        boolean isNew = newestVersion(founders) >= RoutingTable.VERSION;
-        int most = isNew ? GROUPS_MAX : GROUPS_MAX_BEFORE;
-        if (groups < 1 || groups > most) {
+        if (groups < 1 || groups > GROUPS_MAX) {
             throw new IllegalArgumentException(
-                    "a cluster is founded with 1.." + most + " groups, not " + groups);
+                    "a cluster is founded with 1.." + GROUPS_MAX + " groups, not " + groups);
         }
         List<MetadataEntry> entries = new ArrayList<>();
         // first, so that a second founding is rejected by it
@@ -84,20 +80,16 @@ public final class Founding {
         return new MetadataEntry.Batch(entries);
     }
 
-    /// A founding batch that also sets [ClusterSettings#FIRST_VERSION], if its version has that.
+    /// A founding batch that also sets [ClusterSettings#FIRST_VERSION].
     public static MetadataEntry.Batch withFirstVersion(
             MetadataEntry.Batch batch, List<NodeInfo> nodes) {
-        int version = newestVersion(nodes);
-        if (!ClusterFeature.CLIENT_COMMANDS.isIn(version)) {
-            return batch;
-        }
         List<MetadataEntry> entries = new ArrayList<>(batch.entries());
-        entries.add(setting(ClusterSettings.FIRST_VERSION, Integer.toString(version)));
+        entries.add(setting(ClusterSettings.FIRST_VERSION, Integer.toString(newestVersion(nodes))));
         return new MetadataEntry.Batch(entries);
     }
 
     /// A founding batch whose first data group has all vShards (rule G8). It stays as it is if the
-    /// founders lack that version, or are more than the replicas: some of them would store nothing.
+    /// founders are more than the replicas: some of them would store nothing.
     public static MetadataEntry.Batch compact(MetadataEntry.Batch batch, List<NodeInfo> nodes) {
         List<Member> first =
                 batch.entries().stream()
@@ -107,8 +99,7 @@ public final class Founding {
                                         ? placement.members().stream()
                                         : Stream.empty())
                         .toList();
-        if (!ClusterFeature.COMPACT_LAYOUT.isIn(newestVersion(nodes))
-                || first.size() < nodes.size()) {
+        if (first.size() < nodes.size()) {
             return batch;
         }
         List<MetadataEntry> entries = new ArrayList<>(batch.entries());

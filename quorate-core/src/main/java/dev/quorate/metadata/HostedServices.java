@@ -16,8 +16,8 @@ public record HostedServices(MetadataView view) {
     private static final String KIND = "hosted-services";
     private static final String NAME = "nodes";
 
-    /// The nodes that are known to lack a service. Founders that have never started and nodes of
-    /// older releases announce nothing, and are assumed to have it.
+    /// The nodes that are known to lack a service. Founders that have never started announce
+    /// nothing, and are assumed to have it.
     public List<NodeId> lacking(String service) {
         return members()
                 .filter(node -> {

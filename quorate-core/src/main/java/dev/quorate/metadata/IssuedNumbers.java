@@ -1,6 +1,6 @@
 package dev.quorate.metadata;
 
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.olddata.PastFeature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,8 +49,7 @@ public final class IssuedNumbers {
     ///
     /// @param version the cluster version
     public static long token(long index, int version, Map<String, String> settings) {
-        return index
-                + (!ClusterFeature.APPLICATION_BACKUPS.isIn(version) ? 0 : tokenFloor(settings));
+        return index + (!PastFeature.TOKEN_FLOORS.isIn(version) ? 0 : tokenFloor(settings));
     }
 
     /// The tokens up to this one were granted before numbers were last skipped. Their holders must

@@ -1,7 +1,6 @@
 package dev.quorate.metadata;
 
 import dev.quorate.metadata.rules.SettingRules;
-import dev.quorate.types.ClusterFeature;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,8 +45,7 @@ public final class Leftovers {
     /// Whether [MetadataEntry.DropUnusedSettings] should be proposed: half of the quota is taken,
     /// and some of it can be freed.
     public static boolean areSettingsDue(MetadataView view) {
-        return ClusterFeature.GUARDED_SETTINGS.isIn(view.version())
-                && view.settings().size() >= ClusterSettings.COUNT_MAX / 2
+        return view.settings().size() >= ClusterSettings.COUNT_MAX / 2
                 && view.settings().entrySet().stream()
                         .anyMatch(setting -> SettingRules.isUnused(setting, view.routing()));
     }

@@ -1,7 +1,6 @@
 package dev.quorate.metadata;
 
 import dev.quorate.api.CauseWords;
-import dev.quorate.types.ClusterFeature;
 import java.util.Locale;
 
 /// What applications can use up in group 0. Each quota is filled and freed independently.
@@ -55,13 +54,7 @@ public enum MetadataQuota {
                                             .count()
                             / DescriptorTable.drainsMax(view.version());
             case SETTINGS -> (double) view.settings().size() / ClusterSettings.COUNT_MAX;
-            case CLIENTS ->
-                    view.registry()
-                            .clients()
-                            .used(
-                                    ClusterFeature.CLIENT_PROTOCOL_2.isIn(view.version())
-                                            ? nowMicros
-                                            : Long.MIN_VALUE);
+            case CLIENTS -> view.registry().clients().used(nowMicros);
             case CATALOG -> (double) view.catalog().bytes() / CatalogHistory.BYTES_MAX;
         };
     }

@@ -1,7 +1,6 @@
 package dev.quorate.metadata;
 
-import dev.quorate.types.ClusterFeature;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.olddata.PastFeature;
 import dev.quorate.types.NodeId;
 import java.util.List;
 import java.util.Objects;
@@ -100,13 +99,12 @@ public final class RegistryTable {
         return sessions.values();
     }
 
-
     /// Whether there is no room for a new value, or for one that is larger than before. From
     /// cluster version 5 on, the number of an existing sequence may always grow.
     public boolean isFull(RegistryValue next, int version) {
         Usage more = Usage.of(next).minus(Usage.of(values.get(next.key())));
         boolean isSequence = isSequence(next.key());
-        if (ClusterFeature.SEQUENCE_QUOTA.isIn(version)
+        if (PastFeature.SEQUENCE_QUOTA.isIn(version)
                 && isSequence
                 && more.count == 0
                 && next.content().length() <= DIGITS_MAX) {
@@ -125,7 +123,7 @@ public final class RegistryTable {
     }
 
     private Usage usage(boolean isSequence, int version) {
-        if (!ClusterFeature.SEQUENCE_QUOTA.isIn(version)) {
+        if (!PastFeature.SEQUENCE_QUOTA.isIn(version)) {
             return all;
         }
         return isSequence ? sequences : all.minus(sequences);

@@ -55,8 +55,7 @@ public final class SequenceEntries {
         return new MetadataEntry.Batch(List.of(unchanged, put));
     }
 
-    /// Drops a sequence; null if it does not exist. Needs cluster version 5, since earlier builds
-    /// ignore tombstones.
+    /// Drops a sequence; null if it does not exist.
     public static @Nullable MetadataEntry dropping(MetadataView view, String sequence) {
         RegistryValue own = view.registry().value(keyOf(sequence));
         if (own == null) {

@@ -3,7 +3,6 @@ package dev.quorate.metadata;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +40,7 @@ public record ServiceAlerts(MetadataView view) {
 
     /// The entry that replaces the alerts of a node; null if none is needed.
     public @Nullable MetadataEntry replacement(NodeId node, SortedMap<String, Level> levels) {
-        if (!ClusterFeature.RESOURCE_ALERTS.isIn(view.version()) || of(node).equals(levels)) {
+        if (of(node).equals(levels)) {
             return null;
         }
         BytesWriter content = new BytesWriter();

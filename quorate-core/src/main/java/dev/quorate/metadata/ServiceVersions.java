@@ -3,7 +3,6 @@ package dev.quorate.metadata;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,9 +61,7 @@ public record ServiceVersions(MetadataView view) {
 
     /// The entry that activates a version; null if it is active, or must wait.
     public @Nullable MetadataEntry activation(String service, int version) {
-        if (!ClusterFeature.SERVICE_VERSIONS.isIn(view.version())
-                || isUsed(service, version)
-                || !lacking(service, version).isEmpty()) {
+        if (isUsed(service, version) || !lacking(service, version).isEmpty()) {
             return null;
         }
         return replacement(activeKey(service), new BytesWriter().i32(version).finish());

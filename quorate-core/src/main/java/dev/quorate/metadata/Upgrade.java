@@ -1,7 +1,10 @@
 package dev.quorate.metadata;
 
+import dev.quorate.api.Outcome;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when the cluster switches to a newer version of its formats: only after every node
@@ -19,22 +22,58 @@ public final class Upgrade {
 
     /// The newest version that every node supports; the cluster's own when there is no newer one.
     public static int reachable(MetadataView view) {
-        int newest = WireRange.VERSION_MAX;
-        boolean any = false;
-        for (NodeInfo node : view.topology().nodes()) {
-            if (node.state() != NodeState.DECOMMISSIONED) {
-                newest = Math.min(newest, node.wire().max());
-                any = true;
-            }
-        }
-        return any ? Math.max(view.version(), newest) : view.version();
+        return Math.max(
+                view.version(), members(view).mapToInt(node -> node.wire().max()).min().orElse(0));
     }
 
     /// The entry that finalizes the upgrade; null when there is none, or when an operator is to
     /// decide. A pure function of the view: the entry may be proposed repeatedly.
+    ///
+    /// In the manual mode, a cluster that no node would serve rises only as far as it must (rule
+    /// O2).
     public static MetadataEntry.@Nullable ClusterVersionBump next(MetadataView view) {
-        boolean manual = MANUAL.equals(view.settings().get(ClusterSettings.UPGRADE_FINALIZE));
-        return manual ? null : finalization(view);
+        if (!isManual(view)) {
+            return finalization(view);
+        }
+        return !ClusterVersion.isServed(view.version()) && ClusterVersion.isServed(reachable(view))
+                ? new MetadataEntry.ClusterVersionBump(view.version(), ClusterVersion.OLDEST_SERVED)
+                : null;
+    }
+
+    /// Whether an operator finalizes upgrades.
+    public static boolean isManual(MetadataView view) {
+        return MANUAL.equals(view.settings().get(ClusterSettings.UPGRADE_FINALIZE));
+    }
+
+    /// Why this build serves no clients of a founded cluster, and what to do; empty if it does
+    /// (rule O1).
+    public static String whyNotServed(MetadataView view) {
+        if (view.version() == 0 || ClusterVersion.isServed(view.version())) {
+            return "";
+        }
+        List<NodeId> older = nodesBelow(view, ClusterVersion.OLDEST_SERVED);
+        String remedy;
+        if (!older.isEmpty()) {
+            remedy =
+                    "stop all nodes with a release before 0.4.0, and start %s with this one. If one is lost, run `quorate nodes remove` and join a new node"
+                            .formatted(older);
+        } else {
+            remedy = "the version is being raised, so try again soon";
+        }
+        return "the cluster has version %d, and this release serves clients from version %d on: %s"
+                .formatted(view.version(), ClusterVersion.OLDEST_SERVED, remedy);
+    }
+
+    /// The reply to a request for which [#whyNotServed] has a cause; otherwise null.
+    public static Outcome.@Nullable Rejected rejection(MetadataView view) {
+        String cause = whyNotServed(view);
+        return cause.isEmpty()
+                ? null
+                : new Outcome.Rejected(
+                        Outcome.Code.CHANGE_UNDER_WAY,
+                        Outcome.Retry.LATER,
+                        /* leader= */ null,
+                        cause);
     }
 
     /// The entry by which an operator finalizes the upgrade manually; null when there is nothing to
@@ -48,11 +87,15 @@ public final class Upgrade {
 
     /// The nodes that support fewer versions than some other node.
     public static List<NodeId> olderNodes(MetadataView view) {
-        List<NodeInfo> nodes =
-                view.topology().nodes().stream()
-                        .filter(node -> node.state() != NodeState.DECOMMISSIONED)
-                        .toList();
-        int newest = nodes.stream().mapToInt(node -> node.wire().max()).max().orElse(0);
-        return nodes.stream().filter(node -> node.wire().max() < newest).map(NodeInfo::id).toList();
+        return nodesBelow(view, members(view).mapToInt(node -> node.wire().max()).max().orElse(0));
+    }
+
+    private static List<NodeId> nodesBelow(MetadataView view, int version) {
+        return members(view).filter(node -> node.wire().max() < version).map(NodeInfo::id).toList();
+    }
+
+    private static Stream<NodeInfo> members(MetadataView view) {
+        return view.topology().nodes().stream()
+                .filter(node -> node.state() != NodeState.DECOMMISSIONED);
     }
 }

@@ -119,9 +119,7 @@ public final class HotGroup {
         for (VShardId vshard : taken) {
             entries.add(new VShardMove.Prepare(vshard, like, next, VShardMove.PAUSE_MICROS));
         }
-        if (view.version() >= Decision.VERSION) {
-            entries.add(Decision.onVShards(taken, like, next, cause));
-        }
+        entries.add(Decision.onVShards(taken, like, next, cause));
         return new MetadataEntry.Batch(entries);
     }
 }

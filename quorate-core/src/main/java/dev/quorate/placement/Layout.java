@@ -9,7 +9,6 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.VShardMoves;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
@@ -75,9 +74,6 @@ public final class Layout {
 
     /// Why the cluster cannot become compact now, as a sentence; empty if it can.
     public static String whyNotCompact(MetadataView view, ClusterLoad load) {
-        if (!ClusterFeature.COMPACT_LAYOUT.isIn(view.version())) {
-            return "The compact layout needs cluster version 7: see `quorate upgrade`.";
-        }
         String cause = whyCompactnessEnds(view, load);
         return Stream.of(
                         obstacle(view),
@@ -92,6 +88,9 @@ public final class Layout {
     }
 
     private static String obstacle(MetadataView view) {
+        if (!view.founded()) {
+            return "This node has not loaded the cluster's groups yet: try again.";
+        }
         if (ClosedState.withData(view) != null) {
             return "A standby or a handed-over cluster moves no vShards: try again when it serves"
                     + " clients.";

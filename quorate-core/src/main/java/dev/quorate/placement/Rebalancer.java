@@ -137,7 +137,6 @@ public final class Rebalancer {
     public static List<Shift> plan(MetadataView view, ClusterLoad load, long nowMicros) {
         if (!load.isKnown()
                 || Layout.isCompact(view)
-                || view.version() < Decision.VERSION
                 || Placement.isPaused(view)
                 || RestoreState.in(view.settings()) != null
                 || ClosedState.withData(view) != null

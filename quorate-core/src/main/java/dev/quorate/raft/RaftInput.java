@@ -41,8 +41,7 @@ public sealed interface RaftInput {
 
     /// Requests an entry that advances log time, for the state machine. Ignored unless the replica
     /// is the leader.
-    record ProposeTick(Bytes payload) implements RaftInput {
-    }
+    record ProposeTick(Bytes payload) implements RaftInput {}
 
     /// Changes the group's members from any set to any other; a change of voters uses a joint
     /// configuration. Answered by [RaftEffect.Proposed] with the position of the first entry of the

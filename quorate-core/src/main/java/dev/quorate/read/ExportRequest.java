@@ -59,19 +59,6 @@ public sealed interface ExportRequest {
     /// Ends the export.
     record End(long number) implements ExportRequest {}
 
-    /// Records what is written from now on, for [ReadChanges]; ends the group's previous recording.
-    /// The answer is a [Changes] without rows.
-    ///
-    /// @param bytesMax memory of all recordings of a node, at most an eighth of its heap; the one
-    ///   that needs more ends
-    record RecordChanges(long number, long bytesMax) implements ExportRequest {}
-
-    /// Reads rows that were written. The answer is a [Changes].
-    ///
-    /// @param from number of the first row, from 0 on; earlier ones are dropped
-    /// @param bytesMax approximate size of the answer
-    record ReadChanges(long number, long from, int bytesMax) implements ExportRequest {}
-
     /// The state that is being exported.
     ///
     /// @param stampMicros log time of its last command
@@ -120,51 +107,6 @@ public sealed interface ExportRequest {
         }
     }
 
-    /// Rows that were written: see `RowChange.list`.
-    ///
-    /// @param isKnown false if the recording was lost, because the node has restarted or another
-    ///   one answers
-    /// @param hasReceived whether the group owns or owned a vShard that has moved
-    /// @param missedMicros log time from which on changes are missing, because there was no memory
-    ///   left; [Long#MAX_VALUE] if there is none
-    /// @param next number of the row after the last one here
-    /// @param end number of the next row that will be written
-    /// @param appliedMicros log time of the last applied entry; 0 from an earlier release
-    /// @param closedMicros rows from `end` on have a later time (rule R33); 0 from an earlier
-    ///   release
-    record Changes(
-            boolean isKnown,
-            boolean hasReceived,
-            long missedMicros,
-            long next,
-            long end,
-            Bytes rows,
-            long appliedMicros,
-            long closedMicros) {
-        public static final Changes UNKNOWN = new Changes(false, false, 0, 0, 0, Bytes.EMPTY, 0, 0);
-
-        /// Encodes the answer.
-        public Bytes encode() {
-            BytesWriter out = new BytesWriter().u8(isKnown ? 1 : 0).u8(hasReceived ? 1 : 0);
-            out.i64(missedMicros).i64(next).i64(end).bytes(rows);
-            return out.i64(appliedMicros).i64(closedMicros).finish();
-        }
-
-        /// Decodes an answer.
-        public static Changes decode(Bytes answer) {
-            BytesReader in = new BytesReader(answer);
-            return new Changes(
-                    in.below(2) == 1,
-                    in.below(2) == 1,
-                    in.i64(),
-                    in.i64(),
-                    in.i64(),
-                    in.bytes(),
-                    in.hasMore() ? in.i64() : 0,
-                    in.hasMore() ? in.i64() : 0);
-        }
-    }
-
     /// Encodes the query.
     default Bytes encode() {
         BytesWriter out = new BytesWriter().u8(FORMAT);
@@ -173,10 +115,6 @@ public sealed interface ExportRequest {
             case Read(long number, VShardId vshard, Bytes from, int bytesMax) ->
                     out.u8(2).i64(number).i32(vshard.value()).bytes(from).i32(bytesMax).finish();
             case End(long number) -> out.u8(3).i64(number).finish();
-            case RecordChanges(long number, long bytesMax) ->
-                    out.u8(4).i64(number).i64(bytesMax).finish();
-            case ReadChanges(long number, long from, int bytesMax) ->
-                    out.u8(5).i64(number).i64(from).i32(bytesMax).finish();
         };
     }
 
@@ -191,11 +129,9 @@ public sealed interface ExportRequest {
     static ExportRequest decode(Bytes query) {
         BytesReader in = new BytesReader(query);
         in.u8();
-        return switch (in.below(6)) {
+        return switch (in.below(4)) {
             case 1 -> new Open(in.i64());
             case 2 -> new Read(in.i64(), new VShardId(in.i32()), in.bytes(), in.i32());
-            case 4 -> new RecordChanges(in.i64(), in.i64());
-            case 5 -> new ReadChanges(in.i64(), in.i64(), in.i32());
             default -> new End(in.i64());
         };
     }

@@ -7,8 +7,7 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.Prefixes.OfQuery;
 import org.jspecify.annotations.Nullable;
 
-/// What a read asks of a group. A node decodes it once, when the read arrives. Quorate's own
-/// queries need cluster version 4.
+/// What a read asks of a group. A node decodes it once, when the read arrives.
 public sealed interface GroupQuery
         permits GroupQuery.Application,
                 GroupQuery.Slots,

@@ -14,9 +14,8 @@ import dev.quorate.types.NodeId;
 /// @param from position in the recording, from an earlier page
 /// @param bytesMax approximate size of the reply
 /// @param acceptsPart whether the page's closed time is about its own rows, so that a reader with a
-///   backlog can stop after any page. Needs cluster version 5
-/// @param to position before which the page ends at the latest; other than [#ALL] it needs cluster
-///   version 6
+///   backlog can stop after any page.
+/// @param to position before which the page ends at the latest
 public record RecordedQuery(
         NodeId replica,
         long afterMicros,
@@ -31,7 +30,7 @@ public record RecordedQuery(
 
     private static final long HEARTBEAT = -1;
 
-    /// The query whose reply is an `ArchiveHeartbeat` instead. Needs cluster version 6.
+    /// The query whose reply is an `ArchiveHeartbeat` instead.
     public static RecordedQuery ofHeartbeat(NodeId replica) {
         return new RecordedQuery(replica, 0, 0, 0, 0, /* acceptsPart= */ true, HEARTBEAT);
     }

@@ -16,8 +16,7 @@ public sealed interface ViewRequest extends GroupQuery {
     /// no views.
     record Open(long snapshot) implements ViewRequest {}
 
-    /// Like [Open], for the view of [HeldViews#offerRows], which only [Lend] reads. Needs cluster
-    /// version 5.
+    /// Like [Open], for the view of [HeldViews#offerRows], which only [Lend] reads.
     record OpenRows(long snapshot) implements ViewRequest {}
 
     /// Reads the machine itself, under the snapshot's lock. The reply is the machine's.
@@ -48,7 +47,7 @@ public sealed interface ViewRequest extends GroupQuery {
     }
 
     /// Validates a view. It waits for the write grants that it finds, and the reply is an index
-    /// after which the data has neither changed nor moved (rule Q13). Needs cluster version 5.
+    /// after which the data has neither changed nor moved (rule Q13).
     ///
     /// @param tables those that the view is read for; empty for all
     record LastChange(VShardSet vshards, List<String> tables) implements ViewRequest {}

@@ -118,12 +118,7 @@ final class OwnerRepair {
             discardStrayRows(owner, vshard, epoch - 1);
         }
         while (step(owner, receive) == ShardAnswer.LATER) {
-            data.state(owner)
-                    .apply(
-                            tail(owner)
-                                    .add(
-                                            Entry.Kind.TICK,
-                                            Tick.TIME.next(view.version()).payload()));
+            data.state(owner).apply(tail(owner).add(Entry.Kind.TICK, Tick.CLEAN_UP.payload()));
         }
         if (copy != null) {
             copy.loads().forEach(load -> require(owner, load));

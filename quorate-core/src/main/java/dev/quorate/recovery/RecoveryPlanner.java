@@ -22,10 +22,10 @@ import dev.quorate.metadata.VShardMove;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.metadata.rules.ClientRules;
 import dev.quorate.metadata.rules.TokenRules;
+import dev.quorate.olddata.PastFeature;
 import dev.quorate.raft.Entry;
 import dev.quorate.session.GroupEntry;
 import dev.quorate.shard.ShardChange;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -224,7 +224,7 @@ final class RecoveryPlanner {
                     new MetadataEntry.SetClusterSetting(
                             ArchiveSettings.RECOVERED, Long.toString(lastMicros())));
         }
-        if (ClusterFeature.OUTBOX.isIn(view.version())) {
+        if (PastFeature.OUTBOX.isIn(view.version())) {
             entries.add(TaskPause.after("a recovery"));
         }
         if (!entries.isEmpty()) {

@@ -65,7 +65,6 @@ public final class Router {
     private static final class Peer {
         final NodeId id;
         boolean isLinked;
-        boolean supportsRelays;
 
         /// Whether the link is down or a keepalive is unanswered, since `doubtedNanos`.
         boolean isDoubted = true;
@@ -111,9 +110,7 @@ public final class Router {
         }
 
         boolean needsRoute(long nowNanos) {
-            return isRelayed()
-                    ? nowNanos - answeredNanos >= SILENCE_NANOS
-                    : isLinkSilent(nowNanos) && (supportsRelays || !isLinked);
+            return isRelayed() ? nowNanos - answeredNanos >= SILENCE_NANOS : isLinkSilent(nowNanos);
         }
 
         void doubt(long nowNanos) {
@@ -156,13 +153,12 @@ public final class Router {
     }
 
     /// The direct link to a peer is up.
-    public void linkUp(long nowNanos, NodeId id, boolean supportsRelays) {
+    public void linkUp(long nowNanos, NodeId id) {
         Peer peer = peers.get(id);
         if (peer == null) {
             return;
         }
         peer.isLinked = true;
-        peer.supportsRelays = supportsRelays;
         peer.isDoubted = false;
         peer.workingSinceNanos = nowNanos;
         if (peer.hop == null) {
@@ -252,7 +248,7 @@ public final class Router {
         }
         List<Peer> relays =
                 peers.values().stream()
-                        .filter(one -> one.supportsRelays && one.linkWorks(nowNanos))
+                        .filter(one -> one.linkWorks(nowNanos))
                         .filter(one -> !one.id.equals(peer.id) && !one.id.equals(peer.hop))
                         .toList();
         for (int tried = 0; tried < Math.min(CANDIDATES_MAX, relays.size()); tried++) {
@@ -284,7 +280,7 @@ public final class Router {
 
     private boolean hasRelayLink(NodeId id) {
         Peer peer = peers.get(id);
-        return peer != null && peer.isLinked && peer.supportsRelays;
+        return peer != null && peer.isLinked;
     }
 
     /// A probe has arrived on the link from a peer.

@@ -77,8 +77,8 @@ public interface Codec<T extends @Nullable Object> {
         return 1;
     }
 
-    /// The format for log entries before cluster version 4, which nodes of older releases apply
-    /// too. Each of the two codecs decodes what the other one encodes.
+    /// The format for log entries before cluster version 4. Each of the two codecs decodes what the
+    /// other one encodes.
     default Codec<T> legacy() {
         return this;
     }
@@ -97,8 +97,8 @@ public interface Codec<T extends @Nullable Object> {
         return this;
     }
 
-    /// The same format, which also decodes keys of maps that have half of a surrogate pair.
-    /// Releases before cluster version 6 cannot.
+    /// The same format, which also decodes keys of maps that have half of a surrogate pair. Entries
+    /// before cluster version 6 do not.
     ///
     /// @hidden
     default Codec<T> withAnyText() {

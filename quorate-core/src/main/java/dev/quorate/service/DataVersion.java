@@ -1,6 +1,6 @@
 package dev.quorate.service;
 
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.olddata.PastFeature;
 import dev.quorate.types.ClusterVersion;
 
 /// The version field of requests, saved states, and moved or stored keys: the version of the
@@ -13,7 +13,7 @@ public final class DataVersion {
     /// The state is read with [Codec#withAnyText]. Set only together with [#STRICT].
     private static final int ANY_TEXT = 1 << 28;
 
-    /// See [ClusterFeature#EXACT_JSON]. Set only together with the other flags.
+    /// See [PastFeature#EXACT_JSON]. Set only together with the other flags.
     private static final int EXACT = 1 << 27;
 
     private static final int FLAGS = STRICT | ANY_TEXT | EXACT;
@@ -21,19 +21,8 @@ public final class DataVersion {
     private DataVersion() {}
 
     /// The field for a new command that needs a version of its service.
-    public static int of(int serviceVersion, int clusterVersion) {
-        if (ClusterFeature.EXACT_JSON.isIn(clusterVersion)) {
-            return serviceVersion | FLAGS;
-        }
-        if (ClusterFeature.ANY_TEXT_IN_STATES.isIn(clusterVersion)) {
-            return serviceVersion | STRICT | ANY_TEXT;
-        }
-        if (ClusterFeature.STRICT_SERVICE_DATA.isIn(clusterVersion)) {
-            return serviceVersion | STRICT;
-        }
-        return serviceVersion == 1 && !ClusterFeature.SERVICE_VERSIONS.isIn(clusterVersion)
-                ? ServiceRequest.UNVERSIONED
-                : serviceVersion;
+    public static int of(int serviceVersion) {
+        return serviceVersion | FLAGS;
     }
 
     /// The variant of a codec for a command with this field.

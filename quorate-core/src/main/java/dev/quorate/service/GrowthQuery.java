@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Asks whether a command would enlarge the state of its service, which is over its budget (ADR
-/// 69). The replica applies it to a copy. Needs cluster version 5.
+/// 69). The replica applies it to a copy.
 ///
 /// @param isExact whether even a large state is copied; otherwise an empty one stands in for it
 /// @param command an encoded [ServiceRequest]

@@ -41,8 +41,8 @@ final class HostedService {
     private final ParkedKeys parked = new ParkedKeys();
     private KeyHistory history = new KeyHistory(0, ChangeHistory.BYTES_MAX);
 
-    /// The newest [DataVersion] that a log entry has named for this state. Until one has, nodes of
-    /// older releases may have to load it.
+    /// The newest [DataVersion] that a log entry has named for this state. Until one has, it keeps
+    /// the format of the first logs.
     private int version = ServiceRequest.UNVERSIONED;
 
     private @Nullable KeyIndex keyIndex;
@@ -148,8 +148,7 @@ final class HostedService {
             timer.reset();
             return List.of();
         }
-        // before cluster version 5, a stopped timer only gets no ticks: older nodes wake it at each
-        // entry
+        // before cluster version 5, a stopped timer only gets no ticks: each entry wakes it
         if (DataVersion.isStrict(version) && timer.dueMicros(askedMicros) > stampMicros) {
             return List.of();
         }
@@ -350,7 +349,7 @@ final class HostedService {
                 : report.encode();
     }
 
-    /// Older releases cannot decode other events.
+    /// Unversioned commands have no other events.
     private static List<Change> commandsOf(List<Change> changes) {
         return changes.stream().filter(EventKind::isCommand).toList();
     }

@@ -6,7 +6,6 @@ import dev.quorate.api.UnknownCommand;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.VShardId;
 import java.util.Collection;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// The keys of one service in a vShard that is being copied. Sends each key once, and again when it
 /// has changed.
 final class ServiceCopy {
-    // kinds of the records in a piece; the last three need cluster version 4
+    // kinds of the records in a piece
     private static final int ABSENT = 0;
     private static final int PRESENT = 1;
     private static final int VERSION = 2;
@@ -49,9 +48,7 @@ final class ServiceCopy {
     private boolean isAnyChanged;
     private long written;
     private int sentVersion = ServiceRequest.UNVERSIONED;
-    private boolean isLegacy;
     private boolean isMove;
-    private int changesKind = CHANGES;
     private KeyHistory.@Nullable Export changes;
 
     ServiceCopy(HostedService service, VShardId vshard) {
@@ -63,12 +60,7 @@ final class ServiceCopy {
 
     void belongsTo(Move move) {
         isMove = true;
-        changesKind =
-                !ClusterFeature.STRICT_SERVICE_DATA.isIn(move.clusterVersion())
-                        ? CHANGES
-                        : CHANGES_V5;
-        isLegacy = !ClusterFeature.MOVING_WATCHES.isIn(move.clusterVersion());
-        changes = isLegacy ? null : service.exportChanges(vshard, move);
+        changes = service.exportChanges(vshard, move);
     }
 
     /// A key of the vShard has changed.
@@ -135,7 +127,7 @@ final class ServiceCopy {
     }
 
     private void writeIfChanged(String key, BytesWriter out) {
-        Bytes saved = service.holderOf(key).export(key, isLegacy);
+        Bytes saved = service.holderOf(key).export(key);
         long hash = Hash64.of(saved);
         Long before = sent.put(key, hash);
         if (before == null || before != hash) {
@@ -148,7 +140,7 @@ final class ServiceCopy {
     void writeChanges(BytesWriter out, boolean isLast) {
         Bytes part = changes == null ? Bytes.EMPTY : changes.next(isLast);
         if (!part.isEmpty()) {
-            head(out, "", changesKind).bytes(part);
+            head(out, "", CHANGES_V5).bytes(part);
         }
     }
 

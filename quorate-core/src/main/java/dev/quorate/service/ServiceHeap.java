@@ -23,7 +23,7 @@ public interface ServiceHeap {
     /// @param meter gives the heap that a result of [ServiceState#save] occupies
     Map<String, Long> measure(ToLongFunction<@Nullable Object> meter);
 
-    /// Whether the state has data of cluster version 5 or later, which no older release loads.
+    /// Whether the state has data of cluster version 5 or later.
     boolean needsVersionFive();
 
     /// How many times its size a state needs in addition while it is saved. Any thread.

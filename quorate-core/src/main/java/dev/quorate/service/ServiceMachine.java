@@ -13,7 +13,6 @@ import dev.quorate.effect.EffectCommands;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
@@ -170,7 +169,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader, S
         return next;
     }
 
-    /// Includes stopped timers, as older nodes do.
+    /// Includes stopped timers, which entries before cluster version 5 wake.
     @Override
     public boolean needsTick(long stampMicros) {
         return !isInSnapshot()
@@ -231,9 +230,7 @@ final class ServiceMachine implements TransactionalStateMachine, MaskedReader, S
 
     @Override
     public StateScan scan(int clusterVersion) {
-        return !ClusterFeature.CONTENT_DIGESTS.isIn(clusterVersion)
-                ? scan()
-                : ServiceScan.ofContent(services.values());
+        return ServiceScan.ofContent(services.values());
     }
 
     /// Changes when a program removes a field or a service, or makes a service movable.

@@ -21,8 +21,7 @@ public record ServiceRequest(String service, String key, Bytes payload) {
         return new BytesWriter().u8(FORMAT).text(service).text(key).bytes(payload).finish();
     }
 
-    /// Encodes the request so that only replicas with this version of the service execute it. Needs
-    /// cluster version 4, except for [#UNVERSIONED].
+    /// Encodes the request so that only replicas with this version of the service execute it.
     public Bytes encode(int version) {
         return version == UNVERSIONED
                 ? encode()

@@ -37,7 +37,7 @@ final class ServiceScan implements StateScan {
         }
     }
 
-    /// The rows from cluster version 5 on, which an unused field or service does not change.
+    /// The rows, which an unused field or service does not change.
     static StateScan ofContent(Collection<HostedService> services) {
         List<Row> rows = new ArrayList<>();
         for (HostedService service : services) {

@@ -344,7 +344,7 @@ record TypedState<
     ///
     /// @throws UnloadableState if that fails
     @Nullable Bytes saveVerified(String key) {
-        return contains(key) ? export(key, /* isLegacy= */ false) : null;
+        return contains(key) ? export(key) : null;
     }
 
     /// Like [#saveVerified], but the trial load only looks for exceptions, as before cluster
@@ -374,11 +374,10 @@ record TypedState<
 
     /// The state of a key for another group.
     ///
-    /// @param isLegacy whether nodes of older releases may load it
     /// @throws UnloadableState if that group would not load it back equal
-    Bytes export(String key, boolean isLegacy) {
+    Bytes export(String key) {
         try {
-            Codec<S> codec = isLegacy ? codecs.state().legacy() : codecs.state();
+            Codec<S> codec = codecs.state();
             Bytes saved = encode(codec, movable().save(key));
             TypedState<C, Q, A, S> trial = empty();
             trial.replace(key, saved);

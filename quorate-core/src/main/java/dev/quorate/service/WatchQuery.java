@@ -5,7 +5,7 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import org.jspecify.annotations.Nullable;
 
-/// Asks a service for its [ServiceEvent]s; answered by a [WatchReply]. Needs cluster version 4.
+/// Asks a service for its [ServiceEvent]s; answered by a [WatchReply].
 ///
 /// @param key null for all keys of the group
 /// @param wantsEveryWake whether to report a [ServiceEvent.Woken] without a key, which ends the

@@ -4,7 +4,7 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 
 /// Asks the owner of a key for its changes after a position, in any epoch; answered by a
-/// [WatchReply]. Needs cluster version 4.
+/// [WatchReply].
 ///
 /// @param epoch with `index`, the position up to which the client has all changes
 /// @param ownerEpoch the present epoch of the key's vShard in the client's routing table

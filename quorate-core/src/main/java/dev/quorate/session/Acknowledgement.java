@@ -7,7 +7,7 @@ import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.Prefixes;
 
 /// A client needs no result of a series of writes up to a number, and sends none of them again
-/// (rule C7). It may be applied repeatedly, however late. Needs cluster version 6.
+/// (rule C7). It may be applied repeatedly, however late.
 ///
 /// @param seriesHigh with `seriesLow`, the client's id in the keys of these writes
 public record Acknowledgement(long seriesHigh, long seriesLow, long upTo) {

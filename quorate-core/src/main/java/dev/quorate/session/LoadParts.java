@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Carries a piece of a moving vShard that is too large for one log entry, with its session
-/// results, through several [ShardChange.Load] entries. Needs cluster version 4.
+/// results, through several [ShardChange.Load] entries.
 ///
 /// Each part has the form of a session result that never expires, which no client can create. So
 /// every state machine stores the parts durably, includes them in snapshots, and removes them with

@@ -14,8 +14,7 @@ public record StateOwner(ClusterId cluster, GroupId group, ReplicaId replica) {
     ///
     /// @param index of the tick that has stored it
     public record Mark(StateOwner owner, long index) {
-        /// A session key that has expired: checks of replicas skip it, and earlier releases drop
-        /// it.
+        /// A session key that has expired: checks of replicas skip it, and 0.4.0 drops it.
         Bytes name() {
             return new SessionKey(
                             Math.toIntExact(SessionKey.NO_VSHARD - owner.group.value()),

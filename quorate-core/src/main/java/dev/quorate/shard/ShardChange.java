@@ -4,8 +4,6 @@ import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.Prefixes;
 import dev.quorate.types.VShardId;
@@ -141,17 +139,6 @@ public sealed interface ShardChange {
     /// Source: changes nothing, and is refused if the vShard was handed over. Shows a backup where
     /// a moving vShard is.
     record Locate(VShardId vshard, long epoch) implements ShardChange {}
-
-    /// The cluster version from which on this change may be in a log.
-    default int since() {
-        if (this instanceof Resume) {
-            return ClusterFeature.STANDBYS.since();
-        }
-        if (this instanceof Reload) {
-            return ClusterFeature.RESULTS_ACROSS_RESTORES.since();
-        }
-        return this instanceof OfCopy || this instanceof Locate ? ClusterVersion.V4 : VERSION;
-    }
 
     /// This change, or the one that an [OfCopy] or a [Reload] extends.
     default ShardChange step() {

@@ -2,7 +2,6 @@ package dev.quorate.shard;
 
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 
 /// What a tick entry does, as its payload states it.
 public enum Tick {
@@ -30,10 +29,7 @@ public enum Tick {
 
     /// The tick that a leader proposes after this one. The kinds alternate, so that neither
     /// starves.
-    public Tick next(int clusterVersion) {
-        if (!ClusterFeature.TICK_KINDS.isIn(clusterVersion)) {
-            return UNSPECIFIED;
-        }
+    public Tick next() {
         return this == CLEAN_UP ? TIME : CLEAN_UP;
     }
 

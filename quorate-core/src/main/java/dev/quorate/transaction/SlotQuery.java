@@ -8,8 +8,7 @@ import dev.quorate.types.SlotSet;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A query of a transaction, which the lane answers with a [TransactionAnswer]. Needs cluster
-/// version 4.
+/// A query of a transaction, which the lane answers with a [TransactionAnswer].
 public sealed interface SlotQuery {
 
     /// Reads locked slots. Any replica that has the grant has their current state, except for rows

@@ -10,11 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A step of a transaction, as an entry in a group's log (`docs/formats/transaction.md`). Each may
-/// be repeated, however late. Its result is a [TransactionAnswer]. Needs cluster version 4.
+/// be repeated, however late. Its result is a [TransactionAnswer].
 public sealed interface TransactionEntry {
 
-    /// Creates a grant, if the slots are owned and the locks are free. Locks on keys need cluster
-    /// version 5.
+    /// Creates a grant, if the slots are owned and the locks are free.
     ///
     /// @param queries answered with the grant
     record Lock(Attempt attempt, int number, LockSet locks, List<Bytes> queries)

@@ -7,8 +7,8 @@ package dev.quorate.types;
 /// key, small value < small request < command < frame, journal entry
 /// ```
 ///
-/// From cluster version 4 on, a Redis request or reply that is not small runs as a transaction,
-/// whose writes may span many entries.
+/// A Redis request or reply that is not small runs as a transaction, whose writes may span many
+/// entries.
 ///
 /// The longest frame is part of the wire format: nodes of other versions refuse longer ones.
 public final class Limits {
@@ -43,8 +43,7 @@ public final class Limits {
     /// Longest answer to a Redis request.
     public static final int ANSWER_BYTES_MAX = 32 * MIB;
 
-    /// Most arguments of a small request. The small limits are the only ones before cluster version
-    /// 4.
+    /// Most arguments of a small request.
     public static final int SMALL_REQUEST_ARGUMENTS_MAX = 64 * KIB;
 
     /// Largest total size of the arguments of a small request. In a command each of them takes up

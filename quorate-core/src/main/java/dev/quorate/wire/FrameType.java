@@ -41,7 +41,7 @@ import dev.quorate.wire.PeerMessage.Support;
 import org.jspecify.annotations.Nullable;
 
 /// All frame types between nodes, each with its number on the wire, its lane, whether it may be
-/// sent again, its maximum size and the feature that it needs.
+/// sent again, and its maximum size. A new type may be sent only from a new cluster version on.
 ///
 /// Numbers are never reused. `0xF0` and above are reserved for the link itself.
 public enum FrameType {
@@ -74,7 +74,7 @@ public enum FrameType {
     /// [Removed].
     REMOVED(14, LaneClass.URGENT, Resend.SAFE, 42),
     /// [FollowerStatus].
-    FOLLOWER_STATUS(15, LaneClass.URGENT, Resend.SAFE, 44, Feature.FOLLOWER_STATUS),
+    FOLLOWER_STATUS(15, LaneClass.URGENT, Resend.SAFE, 44),
     /// [Forward] of a write.
     FORWARD_WRITE(16, LaneClass.BY_GROUP, Resend.ONCE, PeerCodec.FRAME_BYTES_MAX),
     /// [Forward] of a read.
@@ -84,65 +84,49 @@ public enum FrameType {
     /// [Leads].
     LEADS(19, LaneClass.URGENT, Resend.SAFE, 6 + 16 * Leads.CLAIMS_MAX),
     /// [Cancel].
-    CANCEL(20, LaneClass.URGENT, Resend.SAFE, 10, Feature.CANCELLATION),
+    CANCEL(20, LaneClass.URGENT, Resend.SAFE, 10),
     /// [Refusal].
-    REFUSAL(21, LaneClass.URGENT, Resend.SAFE, 2 + 1 + OutcomeCodec.BYTES_MAX, Feature.REFUSALS),
+    REFUSAL(21, LaneClass.URGENT, Resend.SAFE, 2 + 1 + OutcomeCodec.BYTES_MAX),
     /// [Forward] of a session write.
     FORWARD_SESSION_WRITE(22, LaneClass.BY_GROUP, Resend.SAFE, PeerCodec.FRAME_BYTES_MAX),
     /// [Invitation].
     INVITATION(23, LaneClass.URGENT, Resend.SAFE, 2 + 8 + 4 + 16 * Invitation.FOUNDERS_MAX),
     /// [Gossip].
-    GOSSIP(24, LaneClass.URGENT, Resend.SAFE, 2 + 4 + Gossip.BYTES_MAX, Feature.GOSSIP),
+    GOSSIP(24, LaneClass.URGENT, Resend.SAFE, 2 + 4 + Gossip.BYTES_MAX),
     /// [OwnAddress].
-    OWN_ADDRESS(
-            25,
-            LaneClass.URGENT,
-            Resend.SAFE,
-            2 + 8 + 4 + 4 * OwnAddress.ADDRESS_LENGTH_MAX,
-            Feature.OWN_ADDRESSES),
+    OWN_ADDRESS(25, LaneClass.URGENT, Resend.SAFE, 2 + 8 + 4 + 4 * OwnAddress.ADDRESS_LENGTH_MAX),
     /// [ClockRequest].
-    CLOCK_REQUEST(26, LaneClass.URGENT, Resend.SAFE, 10, Feature.CLOCKS),
+    CLOCK_REQUEST(26, LaneClass.URGENT, Resend.SAFE, 10),
     /// [ClockReply].
-    CLOCK_REPLY(27, LaneClass.URGENT, Resend.SAFE, 18, Feature.CLOCKS),
+    CLOCK_REPLY(27, LaneClass.URGENT, Resend.SAFE, 18),
     /// [DataLost].
-    DATA_LOST(28, LaneClass.URGENT, Resend.SAFE, 42, Feature.LOSSES),
+    DATA_LOST(28, LaneClass.URGENT, Resend.SAFE, 42),
     /// [PeerAddress].
-    PEER_ADDRESS(
-            29,
-            LaneClass.URGENT,
-            Resend.SAFE,
-            2 + 16 + 4 + 4 * OwnAddress.ADDRESS_LENGTH_MAX,
-            Feature.PEER_ADDRESSES),
+    PEER_ADDRESS(29, LaneClass.URGENT, Resend.SAFE, 2 + 16 + 4 + 4 * OwnAddress.ADDRESS_LENGTH_MAX),
     /// [LoadReport].
-    LOAD_REPORT(30, LaneClass.URGENT, Resend.SAFE, 2 + LoadCodec.BYTES_MAX, Feature.LOADS),
+    LOAD_REPORT(30, LaneClass.URGENT, Resend.SAFE, 2 + LoadCodec.BYTES_MAX),
     /// [Support].
-    SUPPORT(31, LaneClass.URGENT, Resend.SAFE, 47, Feature.SLEEP),
+    SUPPORT(31, LaneClass.URGENT, Resend.SAFE, 47),
     /// [Sleep].
-    SLEEP(32, LaneClass.URGENT, Resend.SAFE, 62, Feature.SLEEP),
+    SLEEP(32, LaneClass.URGENT, Resend.SAFE, 62),
     /// [SleepAgreed].
-    SLEEP_AGREED(33, LaneClass.URGENT, Resend.SAFE, 42, Feature.SLEEP),
+    SLEEP_AGREED(33, LaneClass.URGENT, Resend.SAFE, 42),
     /// [SizeReport].
-    SIZE_REPORT(34, LaneClass.URGENT, Resend.SAFE, 2 + LoadCodec.SIZES_BYTES_MAX, Feature.SIZES),
+    SIZE_REPORT(34, LaneClass.URGENT, Resend.SAFE, 2 + LoadCodec.SIZES_BYTES_MAX),
     /// [AnswerPart].
-    ANSWER_PART(
-            35, LaneClass.BY_REQUEST, Resend.SAFE, PeerCodec.FRAME_BYTES_MAX, Feature.ANSWER_PARTS),
+    ANSWER_PART(35, LaneClass.BY_REQUEST, Resend.SAFE, PeerCodec.FRAME_BYTES_MAX),
     /// [PeerMessage.Check].
     CHECK(39, LaneClass.BY_GROUP, Resend.SAFE, PeerCodec.FRAME_BYTES_MAX),
     /// [PeerMessage.AboutGrant].
     ABOUT_GRANT(40, LaneClass.BY_GROUP, Resend.SAFE, 35),
     /// [PeerMessage.QueryFrame].
-    QUERY(
-            41,
-            LaneClass.BY_REQUEST,
-            Resend.SAFE,
-            2 + 4 + PeerMessage.QueryFrame.BYTES_MAX,
-            Feature.QUERIES),
+    QUERY(41, LaneClass.BY_REQUEST, Resend.SAFE, 2 + 4 + PeerMessage.QueryFrame.BYTES_MAX),
     /// [PeerMessage.Pending].
-    PENDING(42, LaneClass.URGENT, Resend.SAFE, 10, Feature.PENDING_WRITES),
+    PENDING(42, LaneClass.URGENT, Resend.SAFE, 10),
     /// [AppliedRequest].
-    APPLIED_REQUEST(43, LaneClass.URGENT, Resend.SAFE, 34, Feature.APPLIED_INDEXES),
+    APPLIED_REQUEST(43, LaneClass.URGENT, Resend.SAFE, 34),
     /// [AppliedReply].
-    APPLIED_REPLY(44, LaneClass.URGENT, Resend.SAFE, 42, Feature.APPLIED_INDEXES);
+    APPLIED_REPLY(44, LaneClass.URGENT, Resend.SAFE, 42);
 
     /// Whether a frame that may or may not have arrived may be sent again.
     public enum Resend {
@@ -168,19 +152,12 @@ public enum FrameType {
     private final LaneClass laneClass;
     private final Resend resend;
     private final int bytesMax;
-    private final @Nullable Feature gate;
 
     FrameType(int number, LaneClass laneClass, Resend resend, int bytesMax) {
-        this(number, laneClass, resend, bytesMax, null);
-    }
-
-    FrameType(
-            int number, LaneClass laneClass, Resend resend, int bytesMax, @Nullable Feature gate) {
         this.number = number;
         this.laneClass = laneClass;
         this.resend = resend;
         this.bytesMax = bytesMax;
-        this.gate = gate;
     }
 
     private static @Nullable FrameType[] byNumber() {
@@ -204,11 +181,6 @@ public enum FrameType {
     /// Whether it may be sent again if the first attempt may have arrived.
     public Resend resend() {
         return resend;
-    }
-
-    /// The feature that a peer must have to get this type; null if every peer accepts it.
-    public @Nullable Feature gate() {
-        return gate;
     }
 
     /// The longest frame of this type, in bytes, its length prefix not counted.

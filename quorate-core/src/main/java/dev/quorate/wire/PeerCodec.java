@@ -223,17 +223,11 @@ public final class PeerCodec {
     ///
     /// @throws MalformedFrame if the bytes are not a valid message
     public static PeerMessage decode(ByteBuffer frame) {
-        return decode(frame, FeatureSet.OURS);
-    }
-
-    /// Decodes a frame as a node with fewer features would: a type that it has not announced is as
-    /// unknown to it as to an older version.
-    public static PeerMessage decode(ByteBuffer frame, FeatureSet understood) {
         FrameReader in = new FrameReader(frame);
         int number = in.u8("type");
         Header header = header(in);
         FrameType type = FrameType.ofNumber(number);
-        if (type == null || !understood.allows(type)) {
+        if (type == null) {
             throw new MalformedFrame("unknown frame type " + number);
         }
         if (frame.remaining() > type.bytesMax()) {

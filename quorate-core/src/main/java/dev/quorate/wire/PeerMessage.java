@@ -201,10 +201,9 @@ public sealed interface PeerMessage {
         SESSION_WRITE,
     }
 
-    /// A step in the comparison or repair of a group's replicas. Sent from cluster version 4 on.
+    /// A step in the comparison or repair of a group's replicas.
     record Check(GroupId group, CheckMessage message) implements PeerMessage {}
 
-    /// A message between a leader and the coordinator of a transaction. Sent from cluster version 4
-    /// on.
+    /// A message between a leader and the coordinator of a transaction.
     record AboutGrant(GrantMessage message) implements PeerMessage {}
 }

@@ -29,10 +29,11 @@ class CorePurityTest {
                     .withImportOption(location -> location.contains("/quorate-core/"))
                     .importPackages("dev.quorate");
 
-    /// Every package of the core, and those that it may use besides `types`.
+    /// Every package of the core, and those that it may use besides `types` and `olddata`.
     private static final String LAYERS =
             """
             types:
+            olddata:
             boundary:
             raft:
             swim:
@@ -120,7 +121,8 @@ class CorePurityTest {
                     .map(use -> use.getTargetClass().getBaseComponentType())
                     .filter(used -> used.getName().startsWith("dev.quorate."))
                     .map(CorePurityTest::layerOf)
-                    .filter(used -> !used.equals("types") && !usable.contains(used))
+                    .filter(used ->
+                            !Set.of("types", "olddata").contains(used) && !usable.contains(used))
                     .forEach(used -> violations.add(type.getName() + " uses " + used));
         }
         assertThat(violations).isEmpty();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class BarrierStepsTest {
     private static final AwaitBarrier PAIR = new AwaitBarrier("b", 2);
-    private final CoordinatedNodes nodes = new CoordinatedNodes(ClusterVersion.V4);
+    private final CoordinatedNodes nodes = new CoordinatedNodes(ClusterVersion.V7);
 
     @Test
     void aPassedBarrierLeavesNothing() {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class ClaimServerTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    private CoordinatedNodes nodes = new CoordinatedNodes(ClusterVersion.V5);
+    private CoordinatedNodes nodes = new CoordinatedNodes(ClusterVersion.V7);
     private final Served one = new Served(1);
     private final Served two = new Served(2);
     private boolean mayWrite = true;
@@ -336,14 +336,6 @@ class ClaimServerTest {
                 .isInstanceOf(ClaimReply.Done.class);
         two.done(new ClaimRequest.Release(session, 1));
         assertThat(one.done(wait).detail()).isEqualTo(1);
-    }
-
-    @Test
-    void anEarlierClusterVersionProposesNothing() {
-        nodes = new CoordinatedNodes(ClusterVersion.V4);
-
-        assertThat(one.call(new ClaimRequest.Open(MINUTE))).isEqualTo(ClaimServer.unsupported(4));
-        assertThat(one.entries).isZero();
     }
 
     /// Rule C11: otherwise a listener would go back to a former leader.

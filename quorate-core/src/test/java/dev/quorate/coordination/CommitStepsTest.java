@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class CommitStepsTest {
     private static final MetadataEntry DDL = new MetadataEntry.CatalogDdl(Bytes.utf8("drop t"));
-    private final CoordinatedNodes nodes = new CoordinatedNodes(ClusterVersion.V4);
+    private final CoordinatedNodes nodes = new CoordinatedNodes(ClusterVersion.V7);
 
     @Test
     void anAppliedChangeIsNeverReportedAsRefused() {

@@ -19,15 +19,13 @@ import dev.quorate.types.ClusterVersion;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class HeldDescriptorTest {
     private static final DescriptorId TABLE = new DescriptorId(0, "table", "t");
     private static final Hold OLD = new Hold(TABLE, 1);
     private static final Hold NEW = new Hold(TABLE, 2);
     private static final Drain DRAIN = new Drain(TABLE, 1);
-    private CoordinatedNodes nodes = new CoordinatedNodes(ClusterVersion.V4);
+    private CoordinatedNodes nodes = new CoordinatedNodes(ClusterVersion.V7);
 
     @Test
     void aLeaseIsRenewedSharedAndLeavesNothing() {
@@ -43,10 +41,8 @@ class HeldDescriptorTest {
         assertThat(nodes.one.coordinator().waitNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {ClusterVersion.V3, ClusterVersion.V4})
-    void aDrainEndsTheOldLeaseAndSparesLaterVersions(int version) {
-        nodes = new CoordinatedNodes(version);
+    @Test
+    void aDrainEndsTheOldLeaseAndSparesLaterVersions() {
         Started old = nodes.one.done(OLD);
         Started later = nodes.one.done(NEW);
         Started drain = nodes.two.start(DRAIN, 45);
@@ -64,10 +60,8 @@ class HeldDescriptorTest {
         assertThat(nodes.three.start(OLD, 9).await()).isInstanceOf(Refused.class);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {ClusterVersion.V3, ClusterVersion.V4})
-    void aFailedDrainLeavesAnEarlierOneInForce(int version) {
-        nodes = new CoordinatedNodes(version);
+    @Test
+    void aFailedDrainLeavesAnEarlierOneInForce() {
         nodes.two.done(DRAIN);
         nodes.one.done(NEW);
         assertThat(nodes.two.start(new Drain(TABLE, 2), 3).await()).isInstanceOf(Missed.class);
@@ -75,10 +69,8 @@ class HeldDescriptorTest {
         nodes.three.done(NEW);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {ClusterVersion.V3, ClusterVersion.V4})
-    void anInterruptedDrainIsWithdrawn(int version) {
-        nodes = new CoordinatedNodes(version);
+    @Test
+    void anInterruptedDrainIsWithdrawn() {
         nodes.one.done(OLD);
         Started drain = nodes.two.start(DRAIN, 60);
         nodes.run(1);
@@ -88,10 +80,8 @@ class HeldDescriptorTest {
         nodes.three.done(OLD);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {ClusterVersion.V3, ClusterVersion.V4})
-    void theDrainOfALostNodeExpires(int version) {
-        nodes = new CoordinatedNodes(version);
+    @Test
+    void theDrainOfALostNodeExpires() {
         Started lease = nodes.one.done(OLD);
         nodes.two.start(DRAIN, 60);
         nodes.run(1);

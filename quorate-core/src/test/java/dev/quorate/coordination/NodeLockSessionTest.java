@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 class NodeLockSessionTest {
     private static final Lock LOCK = new Lock("l", Duration.ofMinutes(1));
-    private final CoordinatedNodes nodes = new CoordinatedNodes(ClusterVersion.V4);
+    private final CoordinatedNodes nodes = new CoordinatedNodes(ClusterVersion.V7);
 
     @Test
     void aLockIsRenewedAndLeavesNothing() {

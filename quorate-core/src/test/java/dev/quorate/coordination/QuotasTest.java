@@ -22,7 +22,7 @@ class QuotasTest {
     private static final Take ONE = new Take("s", 1);
     private static final Drop DROP = new Drop("s");
 
-    private CoordinatedNodes nodes = new CoordinatedNodes(ClusterVersion.V5);
+    private CoordinatedNodes nodes = new CoordinatedNodes(ClusterVersion.V7);
 
     private static String longName(int number) {
         return number + "s".repeat(250);
@@ -53,24 +53,6 @@ class QuotasTest {
             nodes.two.done(new Drop(longName(i)));
         }
         nodes.one.done(another);
-    }
-
-    @Test
-    void version4SharesTheQuotaAndDropsNothing() {
-        nodes = new CoordinatedNodes(ClusterVersion.V4);
-        fillWithSequences();
-
-        assertThat(
-                        nodes.one
-                                .start(
-                                        new CoordinationCall.Lock(
-                                                longName(0), Duration.ofSeconds(1)),
-                                        1)
-                                .await())
-                .isNotInstanceOf(CallResult.Done.class);
-        assertThat(nodes.one.start(new Drop(longName(0)), 9).await())
-                .asString()
-                .contains("cluster version 5");
     }
 
     @Test

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class SequenceAllocatorTest {
     private static final Take ONE = new Take("s", 1);
-    private final CoordinatedNodes nodes = new CoordinatedNodes(ClusterVersion.V4);
+    private final CoordinatedNodes nodes = new CoordinatedNodes(ClusterVersion.V7);
 
     @Test
     void theCallsOfANodeShareAnEntry() {

@@ -93,15 +93,6 @@ class ClocksTest {
     }
 
     @Test
-    void nothingWaitsForAPeerThatIsTooOldToAnswer() {
-        ask(3);
-        clocks.unsupported(N2);
-
-        assertThat(clocks.isConfirmed()).isTrue();
-        assertThat(clocks.estimate()).isEqualTo(Clock.UNKNOWN);
-    }
-
-    @Test
     void onePeerThatDisagreesDoesNotDecideEarly() {
         ask(3);
 

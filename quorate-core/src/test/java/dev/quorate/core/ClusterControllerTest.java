@@ -7,6 +7,7 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.raft.RaftEffect.RoleName;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.util.List;
@@ -23,7 +24,8 @@ class ClusterControllerTest {
         cluster.runUntilLed();
         cluster.add(4);
         NodeId first = leader(cluster, cluster.nodes());
-        NodeInfo joiner = NodeInfo.joining(N4, "links:4", "client:4");
+        NodeInfo joiner =
+                NodeInfo.joining(N4, "links:4", "client:4").withWire(ClusterHarness.VERSIONS);
         assertThat(cluster.propose(first, new TopologyChange.Join(joiner)))
                 .isInstanceOf(Outcome.Applied.class);
         List<NodeId> others =
@@ -61,7 +63,8 @@ class ClusterControllerTest {
         cluster.runMillis(1_000);
         cluster.add(4);
         NodeId leader = leader(cluster, cluster.nodes());
-        NodeInfo joiner = NodeInfo.joining(N4, "links:4", "client:4");
+        NodeInfo joiner =
+                NodeInfo.joining(N4, "links:4", "client:4").withWire(ClusterHarness.VERSIONS);
         assertThat(cluster.propose(leader, new TopologyChange.Join(joiner)))
                 .isInstanceOf(Outcome.Applied.class);
         long joined = lastIndex(cluster, leader);
@@ -84,12 +87,13 @@ class ClusterControllerTest {
     @Test
     void aLeaderWithAnOutdatedStateRemovesNoLearner() {
         // given a node that is a learner of group 0
-        ClusterHarness cluster = new ClusterHarness(3, 1);
+        ClusterHarness cluster = ClusterHarness.ofVersion(ClusterVersion.V1);
         cluster.runUntilLed();
         long founded = cluster.core(cluster.nodes().getFirst()).view().index();
         cluster.add(4);
         NodeId first = leader(cluster, cluster.nodes());
-        NodeInfo joiner = NodeInfo.joining(N4, "links:4", "client:4");
+        NodeInfo joiner =
+                NodeInfo.joining(N4, "links:4", "client:4").withWire(ClusterHarness.VERSIONS);
         assertThat(cluster.propose(first, new TopologyChange.Join(joiner)))
                 .isInstanceOf(Outcome.Applied.class);
         cluster.runUntil("all is settled", () -> stateOfJoiner(cluster, N4) == NodeState.ACTIVE);

@@ -7,6 +7,7 @@ import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.NodeInfo;
+import dev.quorate.metadata.WireRange;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.RaftConfig;
 import dev.quorate.raft.RaftEffect.RoleName;
@@ -17,6 +18,7 @@ import dev.quorate.session.SessionKey;
 import dev.quorate.transaction.CoordinatorEffect;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.Member;
@@ -39,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// A cluster of whole nodes on ideal lanes and links. Time advances in milliseconds, and the
 /// effects of one turn are inputs of the next.
 final class ClusterHarness {
+    static final WireRange VERSIONS = new WireRange(1, ClusterVersion.OLDEST_SERVED);
+
     private final Map<NodeId, HarnessNode> nodes = new TreeMap<>();
     private final Set<NodeId> cutOff = new TreeSet<>();
     private final Map<Long, Outcome> replies = new HashMap<>();
@@ -74,6 +78,25 @@ final class ClusterHarness {
 
     ClusterHarness(
             int count, int groups, NodeConfig.NodeLimits limits, RaftConfig.Limits raftLimits) {
+        this(count, groups, limits, raftLimits, VERSIONS);
+    }
+
+    /// Three nodes of an old cluster version, which records no decisions and checks no replicas.
+    static ClusterHarness ofVersion(int version) {
+        return new ClusterHarness(
+                3,
+                1,
+                NodeConfig.NodeLimits.DEFAULT,
+                RaftConfig.Limits.DEFAULT,
+                new WireRange(1, version));
+    }
+
+    private ClusterHarness(
+            int count,
+            int groups,
+            NodeConfig.NodeLimits limits,
+            RaftConfig.Limits raftLimits,
+            WireRange versions) {
         this.limits = limits;
         this.raftLimits = raftLimits;
         List<NodeInfo> infos = new ArrayList<>();
@@ -82,7 +105,8 @@ final class ClusterHarness {
             pin[0] = (byte) id;
             infos.add(
                     NodeInfo.joining(new NodeId(id), "links:" + id, "client:" + id)
-                            .withPin(Bytes.wrap(pin)));
+                            .withPin(Bytes.wrap(pin))
+                            .withWire(versions));
         }
         founding = Founding.batch(new ClusterId(1, 2), infos, groups, 3);
         List<Member> members = Founding.metadataMembers(infos, 3);

@@ -12,6 +12,7 @@ import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.raft.RaftEffect.RoleName;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +24,7 @@ class CommandVersionsTest {
     private final ClusterHarness cluster = new ClusterHarness(3, 1);
 
     private static int newBuild(Bytes command) {
-        return command.toUtf8().startsWith("new") ? 2 : 1;
+        return command.toUtf8().startsWith("new") ? ClusterVersion.V8 : 1;
     }
 
     private static int oldBuild(Bytes command) {
@@ -57,7 +58,7 @@ class CommandVersionsTest {
                                 Code.UNSUPPORTED,
                                 Retry.LATER,
                                 null,
-                                "the command may be used from cluster version 2 on, and the cluster"
+                                "the command may be used from cluster version 8 on, and the cluster"
                                         + " is at "
                                         + cluster.core(last).view().version()
                                         + ": not every node could apply it before the upgrade is"
@@ -70,7 +71,8 @@ class CommandVersionsTest {
                 "the upgrade is finalized",
                 () ->
                         cluster.nodes().stream()
-                                .allMatch(node -> cluster.core(node).view().version() == 2));
+                                .allMatch(node ->
+                                        cluster.core(node).view().version() == ClusterVersion.V8));
         assertThat(cluster.write(last, G1, "new a", Reach.FORWARD))
                 .isInstanceOf(Outcome.Applied.class);
     }
@@ -113,7 +115,7 @@ class CommandVersionsTest {
                                 node,
                                 new TopologyChange.Rejoin(
                                         known.withIncarnation(known.incarnation() + 1)
-                                                .withWire(new WireRange(1, 2)))))
+                                                .withWire(new WireRange(1, ClusterVersion.V8)))))
                 .isInstanceOf(Outcome.Applied.class);
     }
 }

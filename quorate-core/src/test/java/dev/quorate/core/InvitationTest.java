@@ -38,7 +38,8 @@ class InvitationTest {
         assertThat(cluster.core(N4).groups()).isEmpty();
 
         // when the node is added to group 0
-        NodeInfo joiner = NodeInfo.joining(N4, "links:4", "client:4");
+        NodeInfo joiner =
+                NodeInfo.joining(N4, "links:4", "client:4").withWire(ClusterHarness.VERSIONS);
         assertThat(cluster.propose(N1, new TopologyChange.Join(joiner)))
                 .isInstanceOf(Outcome.Applied.class);
         cluster.runMillis(20_000);

@@ -2,15 +2,11 @@ package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.metadata.NodeInfo;
-import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
 import dev.quorate.raft.RaftEffect.RoleName;
 import dev.quorate.session.SlotLog;
 import dev.quorate.transaction.CoordinatorEffect;
 import dev.quorate.transaction.CoordinatorInput;
 import dev.quorate.transaction.LockSet;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.SlotSet;
@@ -28,7 +24,6 @@ class NodeTransactionsTest {
         cluster.nodes().forEach(node -> cluster.node(node).factory = _ -> new SlotLog());
         cluster.runUntilLed();
         NodeId leader = cluster.nodeWithRole(new GroupId(1), RoleName.LEADER);
-        upgrade(leader);
         long run = begin(leader);
         cluster.holdEntries();
         cluster.deliver(
@@ -44,18 +39,6 @@ class NodeTransactionsTest {
 
         assertThat(cluster.transactionSteps())
                 .contains(new CoordinatorEffect.Done(List.of(JOB), null));
-    }
-
-    private void upgrade(NodeId at) {
-        for (NodeInfo node : cluster.core(at).view().topology().nodes()) {
-            cluster.propose(
-                    at,
-                    new TopologyChange.Rejoin(
-                            node.withIncarnation(node.incarnation() + 1)
-                                    .withWire(new WireRange(1, ClusterVersion.V4))));
-        }
-        cluster.runUntil(
-                "the upgrade", () -> cluster.core(at).view().version() == ClusterVersion.V4);
     }
 
     /// Begins a transaction that awaits its result, and returns the number of its run.

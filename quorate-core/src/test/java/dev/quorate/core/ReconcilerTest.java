@@ -6,9 +6,6 @@ import dev.quorate.api.Outcome;
 import dev.quorate.check.CheckTable;
 import dev.quorate.check.Repair;
 import dev.quorate.metadata.MetadataEntry;
-import dev.quorate.metadata.NodeInfo;
-import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
 import dev.quorate.raft.RaftEffect.RoleName;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
@@ -22,24 +19,16 @@ import org.junit.jupiter.api.Test;
 class ReconcilerTest {
     private static final GroupId G1 = new GroupId(1);
 
-    private final ClusterHarness cluster = new ClusterHarness(3, 1);
+    private final ClusterHarness cluster = ClusterHarness.ofVersion(ClusterVersion.V3);
 
     @Test
     void theSourceOfARepairIsRemovedOnlyAfterTheRepair() {
         cluster.runUntilLed();
         NodeId leader = cluster.nodeWithRole(G1, RoleName.LEADER);
-        for (NodeId node : cluster.nodes()) {
-            NodeInfo known =
-                    Objects.requireNonNull(cluster.core(leader).view().topology().node(node));
-            // a version with the registry, but without a checker that would end the repair
-            cluster.propose(
-                    leader,
-                    new TopologyChange.Rejoin(
-                            known.withIncarnation(known.incarnation() + 1)
-                                    .withWire(new WireRange(1, ClusterVersion.V3))));
-        }
-        cluster.runUntil(
-                "the upgrade", () -> cluster.core(leader).view().version() == ClusterVersion.V3);
+        // it accepts the records of a repair, but has no checker that would end it
+        cluster.core(leader).checkVShards(ClusterVersion.OLDEST_SERVED, /* hasOwnRouting= */ true);
+        NodeId zero = cluster.nodeWithRole(GroupId.METADATA, RoleName.LEADER);
+        cluster.core(zero).checkVShards(ClusterVersion.OLDEST_SERVED, /* hasOwnRouting= */ true);
         Member source =
                 voters(leader).stream()
                         .filter(one -> !one.node().equals(leader))

@@ -69,14 +69,6 @@ class AdmissionPolicyTest {
     }
 
     @Test
-    void anObserverWaitsForTheUpgradeOfTheCluster() {
-        Inquiry observer = inquiry(9, "host9:1", Map.of(NodeInfo.VOTER, NodeInfo.NO));
-
-        assertThat(policy.decide(metadata.view(), observer).toString())
-                .contains("once the upgrade of the cluster is finalized");
-    }
-
-    @Test
     void aNodeGivesUpOnlyIfMostFoundersRefuseItsSecret() {
         Formation formation = new Formation(inquiry(9, "host9:1", Map.of()), 0);
         formation.keySaved();

@@ -130,8 +130,7 @@ class InspectionRunnerTest {
         }
         one.apply(compare(101));
         one.state(101);
-        // each key is read twice, as name and in its state
-        assertThat(Duration.ofNanos(one.nanos).toSeconds()).isBetween(20_000 / RATE, 30_000 / RATE);
+        assertThat(Duration.ofNanos(one.nanos).toSeconds()).isBetween(10_000 / RATE, 15_000 / RATE);
     }
 
     @Test

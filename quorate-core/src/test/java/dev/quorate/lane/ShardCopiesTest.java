@@ -78,14 +78,6 @@ class ShardCopiesTest {
         assertThat(target.remembered()).noneMatch(LoadParts::isPart);
     }
 
-    @Test
-    void nothingIsSplitBeforeAllNodesCanJoinIt() {
-        ShardCopied whole =
-                copies.next(new CopyShard(G1, V, 1, CopyShard.FIRST, PIECE_BYTES), source);
-
-        assertThat(whole.piece().length()).isGreaterThan(KEY.length());
-    }
-
     private void copyAll() {
         while (!copyOne()) {
             assertThat(pieces).isLessThan(1_000);
@@ -94,8 +86,7 @@ class ShardCopiesTest {
 
     private boolean copyOne() {
         pieces++;
-        ShardCopied next =
-                copies.next(new CopyShard(G1, V, 1, pieces, PIECE_BYTES, true, null), source);
+        ShardCopied next = copies.next(new CopyShard(G1, V, 1, pieces, PIECE_BYTES), source);
         ShardChange load = new ShardChange.Load(V, 1, 1, pieces, next.piece(), next.results());
         assertThat(load.encode().length()).isLessThan(2 * PIECE_BYTES);
         onTarget(load);
@@ -124,7 +115,7 @@ class ShardCopiesTest {
         for (int piece = 0; piece < 30; piece++) {
             seen.add(
                     copies.next(
-                                    new CopyShard(G1, V, 1, CopyShard.FIRST + piece, PIECE_BYTES),
+                                    new CopyShard(G1, V, 1, CopyShard.FIRST + piece, KEY.length()),
                                     source)
                             .status());
             apply(

@@ -15,6 +15,7 @@ import dev.quorate.metadata.MetadataEntry.SetClusterSetting;
 import dev.quorate.metadata.MetadataEntry.SurrogateAlloc;
 import dev.quorate.metadata.MetadataOutcome.Code;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -120,7 +121,32 @@ class CatalogAndUpgradeTest {
                 .isEqualTo(Code.INVALID);
     }
 
+    /// Rules O1 and O2.
+    @Test
+    void aClusterBelowTheOldestServedVersionNamesItsRemedyAndRisesByItself() {
+        MetadataState old =
+                applied(
+                        Samples.founded(3, 2, 3),
+                        new SetClusterSetting(ClusterSettings.UPGRADE_FINALIZE, "manual"),
+                        upgraded(1, ClusterVersion.LATEST),
+                        upgraded(2, ClusterVersion.V7));
+        assertThat(Upgrade.whyNotServed(old.view())).contains("start [n3] with this one");
+
+        assertThat(Upgrade.next(old.view())).isNull();
+
+        MetadataState all = applied(old, upgraded(3, ClusterVersion.LATEST));
+        ClusterVersionBump raise = new ClusterVersionBump(1, ClusterVersion.V7);
+        assertThat(Upgrade.next(all.view())).isEqualTo(raise);
+        assertThat(Upgrade.next(applied(all, raise).view())).isNull();
+        assertThat(Upgrade.whyNotServed(applied(all, raise).view())).isEmpty();
+    }
+
     private static TopologyChange upgraded(long id) {
-        return new TopologyChange.Rejoin(node(id).withIncarnation(1).withWire(new WireRange(1, 3)));
+        return upgraded(id, 3);
+    }
+
+    private static TopologyChange upgraded(long id, int newest) {
+        return new TopologyChange.Rejoin(
+                node(id).withIncarnation(1).withWire(new WireRange(1, newest)));
     }
 }

@@ -155,8 +155,8 @@ class FoundingTest {
     void invalidFoundingsAreRejectedWithAMessage() {
         assertThatThrownBy(() -> Founding.batch(CLUSTER, nodes(2), 1, 3))
                 .hasMessageStartingWith("2 nodes cannot hold 3 replicas");
-        assertThatThrownBy(() -> Founding.batch(CLUSTER, nodes(3), 1025, 3))
-                .hasMessage("a cluster is founded with 1..1024 groups, not 1025");
+        assertThatThrownBy(() -> Founding.batch(CLUSTER, nodes(3), 4096, 3))
+                .hasMessage("a cluster is founded with 1..4095 groups, not 4096");
         assertThatThrownBy(() -> Founding.metadataMembers(nodes(3), 0))
                 .hasMessage("a replication factor is 1..15, not 0");
         assertThatThrownBy(() -> Founding.batch(CLUSTER, List.of(node(1), node(1)), 1, 1))

@@ -48,14 +48,6 @@ class LeftoversTest {
     }
 
     @Test
-    void noSettingIsDroppedBeforeVersionFour() {
-        state = Samples.founded(1, 1, 1);
-        fillSettings();
-
-        assertThat(Leftovers.removals(state.view())).isEmpty();
-    }
-
-    @Test
     void deletedSettingsAreDroppedWithTheirVersions() {
         var used = state.view().settings();
         fillSettings();

@@ -92,12 +92,10 @@ class LayoutTest {
     }
 
     @Test
-    void oldFoundersAndMoreFoundersThanReplicasFoundASpreadCluster() {
-        for (World other : List.of(founded(3, ClusterVersion.V6), founded(5, ClusterVersion.V7))) {
-            world = other;
-            assertThat(Layout.isCompact(world.view())).isFalse();
-            assertThat(sizes()).containsOnly(64);
-        }
+    void moreFoundersThanReplicasFoundASpreadCluster() {
+        world = founded(5, ClusterVersion.V7);
+        assertThat(Layout.isCompact(world.view())).isFalse();
+        assertThat(sizes()).containsOnly(64);
     }
 
     @Test

@@ -64,7 +64,7 @@ class RouterTest {
     RouterTest() {
         for (NodeId peer : List.of(N2, N3, N4)) {
             router.add(now, peer);
-            router.linkUp(now, peer, true);
+            router.linkUp(now, peer);
         }
         clear();
     }
@@ -146,7 +146,7 @@ class RouterTest {
     @Test
     void aLinkReplacesItsRelayWithoutLossOnceItHasWorkedForAWhile() {
         relayThroughN3();
-        router.linkUp(now, N2, true);
+        router.linkUp(now, N2);
         for (long left = Router.RETURN_NANOS; left > 0; left -= Router.TICK_NANOS) {
             assertThat(events).isEmpty();
             answer(N3);
@@ -198,7 +198,7 @@ class RouterTest {
         RouteProbe probe = new RouteProbe(false, N3, N2, 1, 0, 0, 0, Bytes.EMPTY);
         router.dropped(N2);
         router.linkDown(now, N2, "closed");
-        router.linkUp(now, N2, true);
+        router.linkUp(now, N2);
 
         router.received(now, N4, probe);
         router.received(now, N3, probe);
@@ -206,15 +206,6 @@ class RouterTest {
         assertThat(probes).containsExactly(probe.withRelayLosses(2));
         relayThroughN3();
         assertThat(router.forwards(N4, N4, N2)).isFalse();
-    }
-
-    @Test
-    void olderNodesNeitherRelayNorGetRelayedFrames() {
-        router.linkUp(now, N3, false);
-        silence();
-
-        assertThat(probed).containsExactly(N4);
-        assertThat(router.forwards(N4, N4, N3)).isFalse();
     }
 
     @Test
@@ -245,7 +236,7 @@ class RouterTest {
     void theSearchForADeadPeerIsBoundedAndTriesAllRelays() {
         for (int id = 5; id <= 13; id++) {
             router.add(now, new NodeId(id));
-            router.linkUp(now, new NodeId(id), true);
+            router.linkUp(now, new NodeId(id));
         }
         silence();
         pass(2 * Router.GIVE_UP_NANOS);

@@ -29,7 +29,7 @@ class DataVersionTest {
     @Test
     void aCommandHasTheFormatOfTheClusterVersionInItsEntry() {
         for (int version : List.of(ClusterVersion.V5, ClusterVersion.V6, ClusterVersion.V7)) {
-            int field = DataVersion.of(3, version);
+            int field = OldFields.of(3, version);
             assertThat(DataVersion.codec(new Versioned(0), field).encode("v").toUtf8())
                     .isEqualTo("v" + version);
             assertThat(DataVersion.serviceVersion(field)).isEqualTo(3);

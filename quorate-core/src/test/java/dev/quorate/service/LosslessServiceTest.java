@@ -84,7 +84,7 @@ class LosslessServiceTest {
 
     private static Bytes command(long number, int clusterVersion) {
         return new ServiceRequest("a", "k", Counters.NUMBER.encode(number))
-                .encode(DataVersion.of(1, clusterVersion));
+                .encode(OldFields.of(1, clusterVersion));
     }
 
     private static ServiceMachine after(Service<Long, Long, Long> service, Bytes... commands) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /// Timers that throw or do not advance.
 class ServiceTimerTest {
-    private static final int V5 = DataVersion.of(1, ClusterVersion.V5);
+    private static final int V5 = OldFields.of(1, ClusterVersion.V5);
     private static final long START = 1_000_000_000;
     private static final long SECOND = 1_000_000;
 

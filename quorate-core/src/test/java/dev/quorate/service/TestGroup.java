@@ -77,7 +77,10 @@ final class TestGroup {
     void move(String key, TestGroup target, long epoch, int clusterVersion, Runnable meanwhile) {
         VShardId vshard = ServiceShards.of(key);
         try (ShardedStateMachine.Copy copy = machine.copy(vshard)) {
-            copy.belongsTo(new Move(id, epoch, target.id, epoch + 1, clusterVersion));
+            // the pieces of earlier versions have no changes
+            if (clusterVersion >= ClusterVersion.V4) {
+                copy.belongsTo(new Move(id, epoch, target.id, epoch + 1, clusterVersion));
+            }
             target.receive(copy);
             meanwhile.run();
             target.receive(copy);

@@ -27,7 +27,7 @@ class UnusedServiceTest {
 
     private static Bytes command(String service, int clusterVersion) {
         return new ServiceRequest(service, "k", Counters.NUMBER.encode(1L))
-                .encode(DataVersion.of(1, clusterVersion));
+                .encode(OldFields.of(1, clusterVersion));
     }
 
     private static Bytes pieceOf(ServiceMachine source, int clusterVersion) {
@@ -59,14 +59,6 @@ class UnusedServiceTest {
         rollBack();
 
         assertThat(old.isMovable()).isTrue();
-    }
-
-    @Test
-    void itIsNotMarkedBeforeClusterVersionFive() {
-        apply(canary, pieceOf(withBoth(), ClusterVersion.V4));
-        rollBack();
-
-        assertThat(old.isMovable()).isFalse();
     }
 
     @Test

@@ -7,7 +7,6 @@ import dev.quorate.raft.Entry;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -57,7 +56,6 @@ class ResultsInRestoresTest {
         restoreWith(new ShardChange.Receive(VSHARD, RESTORE, 2));
 
         assertThat(apply(WRITE)).isInstanceOf(EntryResult.Value.class);
-        assertThat(new ShardChange.Reload(VSHARD, RESTORE, 2).since()).isEqualTo(ClusterVersion.V6);
     }
 
     @Test
@@ -93,6 +91,5 @@ class ResultsInRestoresTest {
                         new ShardChange.Load(VSHARD, RESTORE, 4, 1, Bytes.EMPTY, List.of()))) {
             assertThat(answer(late)).as("%s", late).isEqualTo(ShardAnswer.REFUSED);
         }
-        assertThat(new ShardChange.Resume(VSHARD, RESTORE, 5).since()).isEqualTo(ClusterVersion.V7);
     }
 }

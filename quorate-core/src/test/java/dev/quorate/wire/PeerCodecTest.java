@@ -326,18 +326,6 @@ class PeerCodecTest {
     }
 
     @Test
-    void theOldestVersionGetsOnlyTypesWithoutAFeatureGate() {
-        for (FrameType type : FrameType.values()) {
-            assertThat(FeatureSet.OURS.allows(type)).as(type.name()).isTrue();
-            assertThat(FeatureSet.OLDEST.allows(type))
-                    .as(type.name())
-                    .isEqualTo(type.gate() == null);
-        }
-        assertThat(FeatureSet.OURS.common(FeatureSet.OLDEST)).isEqualTo(FeatureSet.OLDEST);
-        assertThat(FeatureSet.OURS.common(new FeatureSet(9, -1L))).isEqualTo(FeatureSet.OURS);
-    }
-
-    @Test
     void onlyNonIdempotentTypesAreSentOnce() {
         assertThat(List.of(FrameType.values()))
                 .filteredOn(type -> type.resend() == FrameType.Resend.ONCE)

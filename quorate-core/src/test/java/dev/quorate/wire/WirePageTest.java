@@ -17,10 +17,9 @@ import org.junit.jupiter.api.Test;
 /// The table in `docs/formats/wire.md` is equal to the frame types in the code.
 class WirePageTest {
     private static final Path PAGE = Path.of("../docs/formats/wire.md");
-    // number, name, lane, longest, again, needs
+    // number, name, lane, longest, again
     private static final Pattern ROW =
-            Pattern.compile(
-                    "\\| (\\d+) \\| ([^|]+) \\| ([^|]+) \\| ([^|]+) \\| (yes|no) \\|([^|]*)\\|");
+            Pattern.compile("\\| (\\d+) \\| ([^|]+) \\| ([^|]+) \\| ([^|]+) \\| (yes|no) \\|");
 
     @Test
     void everyFrameTypeIsDocumented() throws IOException {
@@ -31,11 +30,7 @@ class WirePageTest {
                 documented.put(
                         Integer.valueOf(row.group(1)),
                         String.join(
-                                ", ",
-                                row.group(3).strip(),
-                                row.group(4).strip(),
-                                row.group(5),
-                                row.group(6).strip()));
+                                ", ", row.group(3).strip(), row.group(4).strip(), row.group(5)));
             }
         }
         Map<Integer, String> known = new TreeMap<>();
@@ -56,12 +51,6 @@ class WirePageTest {
                 type.bytesMax() == PeerCodec.FRAME_BYTES_MAX
                         ? "4 MiB"
                         : String.format(Locale.ROOT, "%,d", type.bytesMax());
-        Feature gate = type.gate();
-        return String.join(
-                ", ",
-                lane,
-                longest,
-                type.resend() == Resend.SAFE ? "yes" : "no",
-                gate == null ? "" : "feature " + Long.numberOfTrailingZeros(gate.bit()));
+        return String.join(", ", lane, longest, type.resend() == Resend.SAFE ? "yes" : "no");
     }
 }

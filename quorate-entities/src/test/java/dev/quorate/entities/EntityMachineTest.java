@@ -25,31 +25,20 @@ import dev.quorate.kv.machine.RowMachine;
 import dev.quorate.kv.machine.RowStorage;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
-import dev.quorate.node.RejectedException;
-import dev.quorate.node.Scheduler;
-import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
-import dev.quorate.node.call.body.TransactionCalls;
 import dev.quorate.node.transaction.SlotAccess;
-import dev.quorate.node.transaction.TransactionJob;
-import dev.quorate.node.transaction.TransactionRunner;
-import dev.quorate.node.transaction.Workspace;
 import dev.quorate.service.Since;
 import dev.quorate.shard.ShardRow;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
-import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -302,54 +291,6 @@ class EntityMachineTest {
         machine.apply(
                 List.of(new Command(++index, ++micros, Bytes.EMPTY, null, List.of(forgotten))));
         return machine.inspect("t", "a", micros).get().equals(true);
-    }
-
-    /// Their header is that of cluster version 4, whose programs know no rows of entities.
-    @Test
-    void theRowsThatATransactionCommitsNeedTheClusterVersionOfEntities() {
-        run(LIST);
-        assertThat(transact("a"))
-                .map(write -> Entities.of(LIST).inMemory().versionOf(write.content()))
-                .containsOnly(ClusterFeature.ENTITIES.since());
-    }
-
-    /// Beside Redis, such commands pass in version 4, so the coordinator must refuse.
-    @Test
-    void aTransactionCannotUseEntitiesInAnOlderCluster() {
-        run(LIST);
-        assertThat(touchInCluster(ClusterFeature.ENTITIES.since())).isEqualTo(1);
-        assertThatThrownBy(() -> touchInCluster(ClusterFeature.ENTITIES.since() - 1))
-                .isInstanceOf(RejectedException.class)
-                .hasMessageContaining("entities need cluster version 5");
-    }
-
-    private long touchInCluster(int version) {
-        TransactionRunner runner =
-                new TransactionRunner() {
-                    @Override
-                    public <W extends Workspace, R> CompletableFuture<R> run(
-                            TransactionJob<W, R> job) {
-                        return CompletableFuture.completedFuture(job.workspace().apply(access()))
-                                .thenApply(job.body());
-                    }
-                };
-        ClientNode node =
-                new ClientNode(
-                        new NodeId(1),
-                        runner,
-                        Scheduler.system(),
-                        _ -> null,
-                        Entities.of(LIST).inMemory(),
-                        ClientNode.Versions.ALL,
-                        _ -> null,
-                        () -> version,
-                        List::of,
-                        UserCode.UNREPORTED);
-        return new TransactionCalls(node)
-                .run(
-                        List.of(Bytes.utf8("a").toByteArray()),
-                        tx -> tx.ask(LIST, "a", new Touch(0)),
-                        Duration.ofMinutes(1));
     }
 
     @Test

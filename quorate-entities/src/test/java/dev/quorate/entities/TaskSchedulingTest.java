@@ -12,11 +12,8 @@ import dev.quorate.entity.RetryLater;
 import dev.quorate.entity.RetryPolicy;
 import dev.quorate.entity.Sorted;
 import dev.quorate.entity.Tasks;
-import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
-import dev.quorate.node.RejectedException;
-import dev.quorate.node.call.HandlerContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -350,30 +347,5 @@ class TaskSchedulingTest {
                 assertThatThrownBy(() -> run(one))
                         .hasCauseInstanceOf(IllegalArgumentException.class));
         assertThat(boxes.delayed()).isEmpty();
-    }
-
-    @Test
-    void delaysAndQueuesWaitForTheirClusterVersion() {
-        TestedLog log = new TestedLog(Entities.of(type).inMemory(), 1);
-        log.host.runIn(
-                new HandlerContext() {
-                    @Override
-                    public boolean hasTaskScheduling() {
-                        return false;
-                    }
-                });
-        List<Function<EntityHandle<Long>, Object>> calls =
-                List.of(
-                        box -> box.start(new Job(""), HOUR),
-                        box -> box.send(type, "bob", new Note(""), HOUR),
-                        box -> box.enqueue("q", new Job("")));
-        for (Function<EntityHandle<Long>, Object> one : calls) {
-            script = one;
-            assertThatThrownBy(() ->
-                            log.evaluate(
-                                    EntityRequest.Call.of(type.type(), "ada", new Run(), null)))
-                    .isInstanceOf(RejectedException.class)
-                    .hasMessageContaining("cluster version 7");
-        }
     }
 }

@@ -32,7 +32,7 @@ public enum AccessScenario implements CountingScenario {
 
     @Override
     public Map<String, Integer> playCounting(SimCluster cluster) {
-        SimStore store = new SimStore(cluster, ClusterVersion.LATEST);
+        SimStore store = new SimStore(cluster);
         cluster.create(store, SimConfig.ordinary(3, 1), Faults.NONE, 1, ClusterVersion.LATEST);
         return store.play(
                 "the store",

@@ -72,9 +72,7 @@ public enum ArchiveScenario implements CountingScenario {
                 config,
                 faults,
                 1,
-                this == ARCHIVE_HISTORIES
-                        ? ClusterVersion.LATEST
-                        : cluster.drawBuild(ClusterVersion.V5));
+                this == ARCHIVE_HISTORIES ? ClusterVersion.LATEST : cluster.drawBuild());
         return bank.play(
                 "the archive", this == ARCHIVE_EXPIRY ? new ExpiryRun(run)::play : run::play);
     }

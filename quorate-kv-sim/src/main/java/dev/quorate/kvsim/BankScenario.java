@@ -12,7 +12,6 @@ import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.Survivors;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.SimCluster;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +50,7 @@ public enum BankScenario implements CountingScenario {
                 sizes.config(bank.random),
                 isCalm ? Faults.NONE : StoreScenario.drawFaults(bank.random),
                 SECONDS,
-                cluster.drawBuild(ClusterVersion.V5));
+                cluster.drawBuild());
         return bank.play("the bank", () -> run(bank, isCalm));
     }
 

@@ -117,7 +117,7 @@ public enum ClientScenario implements CountingScenario {
                     isCalm ? Faults.NONE : StoreScenario.drawFaults(random),
                     SECONDS,
                     scenario == CLIENTS || scenario == CLIENTS_RESTART
-                            ? cluster.drawBuild(ClusterVersion.V5)
+                            ? cluster.drawBuild()
                             : ClusterVersion.LATEST);
             ports.awaitNodes();
             for (int i = 0; i < 3; i++) {

@@ -12,7 +12,6 @@ import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimConfig;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.transaction.LockTable;
-import dev.quorate.types.ClusterVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -59,7 +58,7 @@ public enum CrossSlotScenario implements CountingScenario {
                 config(store.random),
                 isCalm ? Faults.NONE : StoreScenario.drawFaults(store.random),
                 1,
-                cluster.drawBuild(ClusterVersion.V5));
+                cluster.drawBuild());
         return store.play("the store", () -> run(store));
     }
 

@@ -16,8 +16,6 @@ import dev.quorate.kvsim.entities.SlotLedgers;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
-import dev.quorate.types.ClusterVersion;
-import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,9 +30,6 @@ import java.util.Map;
 public enum EffectScenario implements CountingScenario {
     /// With faults. Some runs roll out a program with a new field.
     EFFECTS,
-    /// The cluster begins at version 5. Its handlers change as soon as no replica reports that it
-    /// may replay them.
-    EFFECTS_UPGRADE,
     /// [SlotLedgers] instead: transactions that are effects (rules E14 and E15).
     EFFECTS_SLOT,
 
@@ -55,7 +50,7 @@ public enum EffectScenario implements CountingScenario {
     @Override
     public Map<String, Integer> playCounting(SimCluster cluster) {
         return switch (this) {
-            case EFFECTS, EFFECTS_UPGRADE -> playRandomHandlers(cluster);
+            case EFFECTS -> playRandomHandlers(cluster);
             case EFFECTS_SLOT -> new SlotLedgers(cluster).play();
             case EFFECTS_GROUP -> new GroupLists(cluster).play();
             case EFFECTS_BURST -> new LaneBursts(cluster).play();
@@ -63,15 +58,14 @@ public enum EffectScenario implements CountingScenario {
         };
     }
 
-    private Map<String, Integer> playRandomHandlers(SimCluster cluster) {
+    private static Map<String, Integer> playRandomHandlers(SimCluster cluster) {
         List<SimEntities> created = new ArrayList<>(1);
         RandomEntity handlers =
                 new RandomEntity(cluster.random(), () -> created.getFirst().handlerTime.detach());
         Entity<?> oldType = handlers.oldType(0);
         Entity<?> type = handlers.type(0);
         Entities after = Entities.of(type);
-        Entities before =
-                this == EFFECTS && cluster.random().chance(0.3) ? Entities.of(oldType) : after;
+        Entities before = cluster.random().chance(0.3) ? Entities.of(oldType) : after;
         SimEntities program = new SimEntities(cluster, before, after);
         program.checkOwners();
         created.add(program);
@@ -81,7 +75,6 @@ public enum EffectScenario implements CountingScenario {
                     return Entities.of(
                             installed.equals(after) ? handlers.type(fee) : handlers.oldType(fee));
                 };
-        program.build = this == EFFECTS ? ClusterVersion.LATEST : ClusterVersion.V5;
         RandomEntityClients clients =
                 new RandomEntityClients(program, client -> client.isUpgraded() ? type : oldType);
         try {
@@ -92,7 +85,8 @@ public enum EffectScenario implements CountingScenario {
         }
     }
 
-    private void play(SimEntities program, RandomEntity handlers, RandomEntityClients clients) {
+    private static void play(
+            SimEntities program, RandomEntity handlers, RandomEntityClients clients) {
         program.start(
                 StoreScenario.STORE_CALM
                         .config(program.random)
@@ -100,9 +94,6 @@ public enum EffectScenario implements CountingScenario {
                         .withLargeSegments(),
                 1);
         program.load(clients::next);
-        if (this == EFFECTS_UPGRADE) {
-            upgrade(program);
-        }
         handlers.isRandom = true;
         handlers.misbehaves = true;
         if (program.hasOldNodes()) {
@@ -118,30 +109,6 @@ public enum EffectScenario implements CountingScenario {
         program.run(clients::check);
         requireNoRecords(program);
         clients.checkFairness();
-    }
-
-    private static void upgrade(SimEntities program) {
-        program.upgradeNodes();
-        program.cluster.await(
-                "the end of replayed handlers", ClusterRest.LIMIT, () -> replaying(program));
-    }
-
-    /// What `health` reports: a node that is down, or a replica that may replay handlers.
-    private static String replaying(SimEntities program) {
-        SimCluster cluster = program.cluster;
-        if (!program.isReady()) {
-            return "a node is not ready";
-        }
-        for (NodeId node : program.nodes()) {
-            for (GroupId group : cluster.machines(node).keySet()) {
-                if (cluster.status(node, group)
-                        .filter(one -> one.progress().replaysHandlers())
-                        .isPresent()) {
-                    return group + " on " + node + " may replay handlers";
-                }
-            }
-        }
-        return "";
     }
 
     /// No timer fails any more, so none may be reported once the replicas have caught up.

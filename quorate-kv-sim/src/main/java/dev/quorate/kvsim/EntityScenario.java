@@ -19,7 +19,6 @@ import dev.quorate.sim.SimConfig;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -80,8 +79,8 @@ public enum EntityScenario implements CountingScenario {
 
     @Override
     public Map<String, Integer> playCounting(SimCluster cluster) {
-        int build = cluster.drawBuild(ClusterVersion.V5);
-        EntityClients clients = new EntityClients(cluster, build);
+        int build = cluster.drawBuild();
+        EntityClients clients = new EntityClients(cluster);
         Entities after = Entities.of(clients.type, EvolvingEntity.NEW);
         SimEntities program =
                 new SimEntities(

@@ -48,7 +48,7 @@ public enum GrayScenario implements CountingScenario {
 
     @Override
     public Map<String, Integer> playCounting(SimCluster cluster) {
-        SimStore store = new SimStore(cluster, ClusterVersion.LATEST);
+        SimStore store = new SimStore(cluster);
         SimConfig drawn = StoreScenario.STORE_CALM.config(store.random);
         SimConfig config =
                 new SimConfig(

@@ -13,7 +13,6 @@ import dev.quorate.kvsim.plainport.ViewReaders;
 import dev.quorate.kvsim.plainport.WideRequests;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.SimCluster;
-import dev.quorate.types.ClusterVersion;
 import java.util.Locale;
 import java.util.Map;
 
@@ -73,7 +72,7 @@ public enum PlainPortScenario implements CountingScenario {
                 },
                 Faults.NONE,
                 1,
-                cluster.drawBuild(ClusterVersion.V5));
+                cluster.drawBuild());
         return store.play(
                 "the store",
                 () -> {

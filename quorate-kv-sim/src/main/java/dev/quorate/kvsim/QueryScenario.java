@@ -8,7 +8,6 @@ import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimConfig;
-import dev.quorate.types.ClusterVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -58,10 +57,7 @@ public enum QueryScenario implements CountingScenario {
                         ? Faults.NONE
                         : TransactionScenario.anyFaults(random),
                 1,
-                this == QUERIES_CUTS && !cluster.isHarsh() && random.chance(0.15)
-                        ? ClusterVersion.V4
-                        : cluster.drawBuild(
-                                this == QUERIES_CUTS ? ClusterVersion.V4 : ClusterVersion.V5));
+                cluster.drawBuild());
         return program.play(
                 "a query",
                 () -> {

@@ -9,7 +9,6 @@ import dev.quorate.kvsim.services.RecoveredService;
 import dev.quorate.kvsim.services.ServiceBackups;
 import dev.quorate.kvsim.services.SimService;
 import dev.quorate.sim.SimCluster;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.Locale;
@@ -43,7 +42,7 @@ public enum ServiceScenario implements CountingScenario {
                 sizes.config(service.random),
                 StoreScenario.drawFaults(service.random),
                 SECONDS,
-                cluster.drawBuild(ClusterVersion.V5));
+                cluster.drawBuild());
         return service.play("the service", () -> run(service));
     }
 

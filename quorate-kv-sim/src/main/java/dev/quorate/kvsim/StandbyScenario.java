@@ -38,7 +38,7 @@ public enum StandbyScenario implements CountingScenario {
 
     /// The standby is promoted by force while its source is idle, or down. That source must close
     /// before it serves again, but also start without its archive. A cluster that is founded as a
-    /// standby serves nobody before it follows.
+    /// standby serves no client before it follows.
     ///
     /// Checks rules S14 and S15.
     STANDBY_SEAL;

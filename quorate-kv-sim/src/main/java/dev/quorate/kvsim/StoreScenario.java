@@ -59,13 +59,8 @@ public enum StoreScenario implements CountingScenario {
 
     @Override
     public Map<String, Integer> playCounting(SimCluster cluster) {
-        int version =
-                this == STORE_UPGRADE
-                        ? cluster.drawBuildBeforeUpgrade(
-                                cluster.random()
-                                        .pick(List.of(ClusterVersion.V3, ClusterVersion.V4)))
-                        : cluster.drawBuild(ClusterVersion.V5);
-        SimStore store = new SimStore(cluster, version);
+        int version = this == STORE_UPGRADE ? ClusterVersion.OLDEST_SERVED : cluster.drawBuild();
+        SimStore store = new SimStore(cluster);
         if (this != STORE_UPGRADE && this != STORE_RECOVER) {
             store.moveChecks = new MoveChecks(cluster);
         }

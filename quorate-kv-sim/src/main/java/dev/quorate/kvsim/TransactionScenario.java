@@ -52,9 +52,7 @@ public enum TransactionScenario implements CountingScenario {
                 config(random),
                 faults(random),
                 1,
-                this == TRANSACTIONS_UPGRADE
-                        ? cluster.drawBuildBeforeUpgrade(ClusterVersion.V3)
-                        : cluster.drawBuild(ClusterVersion.V4));
+                this == TRANSACTIONS_UPGRADE ? ClusterVersion.OLDEST_SERVED : cluster.drawBuild());
         return program.play(
                 "a transaction",
                 () -> {

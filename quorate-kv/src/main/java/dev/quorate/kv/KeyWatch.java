@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/// Watches keys of the key–value store, in the program that runs a node. From cluster version 4 on
-/// a watch follows its key to other groups.
+/// Watches keys of the key–value store, in the program that runs a node. A watch follows its key to
+/// other groups.
 public final class KeyWatch {
     private KeyWatch() {}
 
@@ -66,9 +66,8 @@ public final class KeyWatch {
         AtomicBoolean wasRemoved = new AtomicBoolean();
         return Watch.start(
                 Watch.following(
-                        cluster,
+                        cluster.shards(),
                         vshard,
-                        inLog,
                         request -> QueryCodec.encode(new KvQuery.Follow(watched, request))),
                 after,
                 encoded -> {

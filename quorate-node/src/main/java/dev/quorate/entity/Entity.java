@@ -100,7 +100,10 @@ public final class Entity<S> {
     /// reaches the caller with its reason.
     public <R extends @Nullable Object, M extends Write<R>> Entity<S> onWrite(
             Class<M> message, BiFunction<EntityHandle<S>, M, R> handler) {
-        return on(message, /* isWrite= */ true, new HandlerCode.OfWrite<S, R, M>(message, handler));
+        return on(
+                message,
+                /* isWrite= */ true,
+                (handle, one) -> handler.apply(Entity.<S>typed(handle), message.cast(one)));
     }
 
     /// Handles a read, on one replica. If the handler throws [dev.quorate.api.NotYet], the read
@@ -145,7 +148,7 @@ public final class Entity<S> {
     /// undone, and `health` reports it until a retry succeeds. A [dev.quorate.message.Refusal] ends
     /// the timer.
     public Entity<S> onTimer(Consumer<EntityHandle<S>> handler) {
-        return new Entity<>(type.withTimer(new HandlerCode.OfTimer<>(handler)));
+        return new Entity<>(type.withTimer(handle -> handler.accept(typed(handle))));
     }
 
     /// Handles the refusal of a message that this entity has sent, or of a task that it has
@@ -218,5 +221,10 @@ public final class Entity<S> {
     @Override
     public String toString() {
         return type.toString();
+    }
+
+    @SuppressWarnings("unchecked") // the handle of a write decodes values as S
+    private static <S> EntityHandle<S> typed(EntityView<Object> handle) {
+        return (EntityHandle<S>) handle;
     }
 }

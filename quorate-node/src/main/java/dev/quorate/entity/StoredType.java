@@ -7,7 +7,7 @@ import dev.quorate.mapping.jackson2.Jackson2Mapping;
 import dev.quorate.node.json.NumberTooLarge;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.ClusterVersion;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +54,7 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
     /// The format for handlers that run on every replica, whose results must stay those of the
     /// releases before cluster version 6.
     public StoredType inLog() {
-        return new StoredType(
-                what, codec.inClusterVersion(ClusterFeature.ENTITIES.since()), bytesMax);
+        return new StoredType(what, codec.inClusterVersion(ClusterVersion.V5), bytesMax);
     }
 
     /// Like [#encodeVerified], with the limits of a message that is about to be sent.

@@ -7,7 +7,6 @@ import dev.quorate.node.identity.GroupZero;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,15 +58,8 @@ public final class ClosedShards {
     ///
     /// @return those that accept its pieces
     public List<VShardId> empty(List<VShardId> vshards) {
-        boolean keepsResults = ClusterFeature.RESULTS_ACROSS_RESTORES.isIn(zero.view().version());
         List<ShardAnswer> answers =
-                send(
-                        vshards,
-                        vshard -> {
-                            ShardChange.Reload reload =
-                                    new ShardChange.Reload(vshard, number, attempt);
-                            return keepsResults ? reload : reload.step();
-                        });
+                send(vshards, vshard -> new ShardChange.Reload(vshard, number, attempt));
         return IntStream.range(0, vshards.size())
                 .filter(i -> answers.get(i) == ShardAnswer.DONE)
                 .mapToObj(vshards::get)
@@ -77,16 +69,6 @@ public final class ClosedShards {
     /// Begins this attempt in vShards that keep their rows (rule S3).
     public void resume(List<VShardId> vshards) {
         require(vshards, vshard -> new ShardChange.Resume(vshard, number, attempt));
-    }
-
-    /// Continues with a vShard that has received pieces in this attempt.
-    void skip(VShardId vshard, long pieces) {
-        sentPieces[vshard.value()] = pieces;
-    }
-
-    /// The number of a vShard's last piece.
-    long pieces(VShardId vshard) {
-        return sentPieces[vshard.value()];
     }
 
     /// Loads a piece after the earlier ones of its vShard, at the latest in [#flush].

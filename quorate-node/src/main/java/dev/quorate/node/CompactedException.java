@@ -1,8 +1,8 @@
 package dev.quorate.node;
 
 /// A [Watch] cannot continue, because the next changes are not kept any more: the client was away
-/// or slow for too long, the key has moved before cluster version 4, or a restore or a recovery has
-/// replaced the data. Read the state, and watch from there.
+/// or slow for too long, or a restore or a recovery has replaced the data. Read the state, and
+/// watch from there.
 public final class CompactedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -24,7 +24,6 @@ import dev.quorate.node.call.ProgramShapes;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.query.ScanOperation;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import java.time.Duration;
 import java.util.List;
@@ -173,14 +172,8 @@ public final class EntityClient {
     }
 
     private int deleteOthers(String type) {
-        int items =
-                outbox != null && ClusterFeature.OUTBOX.isIn(cluster.version())
-                        ? outbox.dropSome(type)
-                        : 0;
-        return items
-                + (ClusterFeature.DELETED_RESULTS.isIn(cluster.version())
-                        ? deleteListed(host().keptResults(), type)
-                        : 0);
+        int items = outbox != null ? outbox.dropSome(type) : 0;
+        return items + deleteListed(host().keptResults(), type);
     }
 
     /// @param listing gives keys, each with an idempotency key or nothing
@@ -243,7 +236,7 @@ public final class EntityClient {
 
     /// Encodes a request of this node.
     Bytes encode(EntityRequest request) {
-        return request.encode(EntityRequest.Caller.of(node.id()), cluster.version());
+        return request.encode(EntityRequest.Caller.of(node.id()));
     }
 
     CompletableFuture<Outcome> read(EntityRequest request, ReadLevel level, Duration limit) {

@@ -208,7 +208,7 @@ public final class EntityRef implements Recipient {
     public Watch watch(Watch.Position after, Consumer<EntityEvent> consumer) {
         awaitType();
         Watch.Source source =
-                Watch.alwaysFollowing(
+                Watch.following(
                         client.cluster.shards(),
                         vshard,
                         request -> new EntityRequest.Follow(type.name(), key, request).encode());

@@ -8,7 +8,6 @@ import dev.quorate.service.ChangesQuery;
 import dev.quorate.service.WatchQuery;
 import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,7 +21,7 @@ record GroupEvents(Quorate node, GroupId group, String service)
 
     @Override
     public boolean canFollow() {
-        return ClusterFeature.MOVING_WATCHES.isIn(node.version());
+        return true;
     }
 
     @Override

@@ -14,15 +14,12 @@ import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.Upgrade;
 import dev.quorate.node.ClusterView.Reach;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.placement.NodeSteps;
 import dev.quorate.placement.Placement;
-import dev.quorate.placement.PlacementConstraints;
 import dev.quorate.placement.ReplicaMoves;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
@@ -214,9 +211,7 @@ public final class Membership {
                                         /* owner= */ null,
                                         labelsVersion(view)),
                                 change));
-        Outcome outcome =
-                groupZero.propose(
-                        ClusterFeature.GUARDED_SETTINGS.isIn(view.version()) ? guarded : change);
+        Outcome outcome = groupZero.propose(guarded);
         if (outcome instanceof Outcome.Rejected
                 && labelsVersion(current(otherwise)) != labelsVersion(view)) {
             return false;
@@ -263,12 +258,6 @@ public final class Membership {
                     node
                             + " was not drained: the setting cluster.placement is \"paused\", so no"
                             + " leadership is handed over. Set it to \"auto\".");
-        }
-        if (Upgrade.reachable(view) < PlacementConstraints.VERSION) {
-            throw new MembershipRefused(
-                    node
-                            + " was not drained: some nodes have an older build, which ignores"
-                            + " this. Upgrade them first.");
         }
         refuseIf(NodeSteps.drainBlockers(view, node, lost(node)), node + " was not drained");
     }

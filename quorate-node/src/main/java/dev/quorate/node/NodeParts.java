@@ -12,6 +12,7 @@ import dev.quorate.lane.MetadataWorker;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
+import dev.quorate.metadata.Upgrade;
 import dev.quorate.node.boundary.NodeBoundary;
 import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.config.QuorateConfig;
@@ -30,7 +31,6 @@ import dev.quorate.node.liveness.LivenessLane;
 import dev.quorate.node.memory.ServiceBudget;
 import dev.quorate.node.memory.ServiceMeter;
 import dev.quorate.node.peer.LinkAdapter;
-import dev.quorate.node.peer.Network;
 import dev.quorate.node.peer.NodeRegistration;
 import dev.quorate.node.peer.PeerBook;
 import dev.quorate.node.query.QueryHost;
@@ -70,6 +70,7 @@ import dev.quorate.swim.Incarnation;
 import dev.quorate.swim.Members;
 import dev.quorate.swim.SwimConfig;
 import dev.quorate.transaction.TransactionStatus;
+import dev.quorate.transport.HostNames;
 import dev.quorate.transport.Links;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
@@ -82,6 +83,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -141,7 +143,7 @@ final class NodeParts {
         this.subsystems = subsystems;
         drain = start.drain();
         directory = start.directory();
-        adapter = new LinkAdapter(mailbox, traces, start.network().offered());
+        adapter = new LinkAdapter(mailbox, traces);
         Begun begun = start.begin(opened.journal(), factory, boundary.code());
         catalog = begun.catalog();
         health.move(firstState(begun));
@@ -231,8 +233,13 @@ final class NodeParts {
                 "registration",
                 registration::close,
                 () -> {
-                    String waiting = port.whyAwaitingArchive();
-                    return waiting.isEmpty() ? registration.trouble() : waiting;
+                    return Stream.of(
+                                    port.whyAwaitingArchive(),
+                                    registration.trouble(),
+                                    Upgrade.whyNotServed(port.view()))
+                            .filter(cause -> !cause.isEmpty())
+                            .findFirst()
+                            .orElse("");
                 },
                 "reactor");
     }
@@ -509,11 +516,10 @@ final class NodeParts {
             QuorateConfig config,
             StateMachineFactory factory,
             SnapshotTransfer transfer,
-            Network network) {
+            HostNames names) {
         Settings.misspeltVariables(System.getenv())
                 .forEach(warning -> LOG.warn("Setting ignored: {}", warning));
-        NodeStart start = new NodeStart(config, network);
-        start.requireFormerHandlers(factory);
+        NodeStart start = new NodeStart(config, names);
         Subsystems subsystems = new Subsystems();
         OpenJournal journal = start.openJournal();
         subsystems.started(Subsystem.of("journal", List.of(), STOP_WAIT, journal::close));

@@ -8,7 +8,6 @@ import dev.quorate.core.BootHistory.Lineage;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.PlacementConfig;
-import dev.quorate.entity.HandlerCode;
 import dev.quorate.lane.CheckResources;
 import dev.quorate.lane.ReplacedStates;
 import dev.quorate.lane.ReplicaList;
@@ -33,7 +32,6 @@ import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.memory.ServiceMeter;
 import dev.quorate.node.peer.DisabledLinks;
 import dev.quorate.node.peer.LinkAdapter;
-import dev.quorate.node.peer.Network;
 import dev.quorate.node.peer.NodeRegistration;
 import dev.quorate.node.peer.PeerBook;
 import dev.quorate.node.query.QueryRuntime;
@@ -50,6 +48,7 @@ import dev.quorate.service.ServiceHost;
 import dev.quorate.service.Services;
 import dev.quorate.storage.Journal;
 import dev.quorate.transport.BulkOptions;
+import dev.quorate.transport.HostNames;
 import dev.quorate.transport.IssuerStore;
 import dev.quorate.transport.Links;
 import dev.quorate.transport.LinksOptions;
@@ -58,7 +57,6 @@ import dev.quorate.transport.NettyVersion;
 import dev.quorate.transport.NodeIdentity;
 import dev.quorate.transport.PeerDiscovery;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.JournalPosition;
@@ -72,7 +70,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +82,7 @@ final class NodeStart {
     private final StartDecision decision;
     private final @Nullable LiveIdentity identity;
     private final @Nullable IssuerStore issuers;
-    private final Network network;
+    private final HostNames names;
     private final CopyGuard copyGuard;
     private Lineage lineage = Lineage.UNKNOWN;
     private @Nullable StateGuard guard;
@@ -93,9 +90,9 @@ final class NodeStart {
     /// Reads the directory and decides how to start; writes nothing.
     ///
     /// @throws StartRefused if the node must not start
-    NodeStart(QuorateConfig config, Network network) {
+    NodeStart(QuorateConfig config, HostNames names) {
         this.config = config;
-        this.network = network;
+        this.names = names;
         directory = new NodeDirectory(config.directory());
         decision = directory.decide();
         ClusterId expected = config.formation().cluster();
@@ -129,8 +126,8 @@ final class NodeStart {
                 port::view);
     }
 
-    Network network() {
-        return network;
+    HostNames names() {
+        return names;
     }
 
     NodeDirectory directory() {
@@ -226,22 +223,6 @@ final class NodeStart {
         return core;
     }
 
-    /// At cluster version 5, every replica runs the handlers of entities, and stops at a `send`. A
-    /// refusal now ends the rollout before it has reached a majority.
-    void requireFormerHandlers(StateMachineFactory factory) {
-        if (factory instanceof EntityHost host
-                && decision instanceof StartDecision.Restart(ClusterCatalog catalog)
-                && ClusterFeature.ENTITIES.isIn(catalog.clusterVersion())
-                && !ClusterFeature.OUTBOX.isIn(catalog.clusterVersion())) {
-            Optional<String> sender = HandlerCode.senderIn(host.types().values());
-            if (sender.isPresent()) {
-                throw new StartRefused(
-                        "%s sends messages or starts tasks, but this node last ran at cluster version 5, where handlers must not change. Start it with this release and your earlier handlers, and deploy this program once `quorate upgrade status` shows version 6"
-                                .formatted(sender.get()));
-            }
-        }
-    }
-
     /// Every replica applies the commands of services, and a restart may change how. So a clean
     /// stop leaves none to apply again, and the replicas are compared soon after a restart.
     void guardDeployments(
@@ -309,7 +290,7 @@ final class NodeStart {
         if (identity == null) {
             return new DisabledLinks();
         }
-        InetSocketAddress own = Addresses.own(config.links().listen(), network.names());
+        InetSocketAddress own = Addresses.own(config.links().listen(), names);
         LinksOptions options =
                 LinksOptions.of(
                                 catalog.cluster(),
@@ -318,13 +299,10 @@ final class NodeStart {
                                 build(),
                                 own,
                                 peers)
-                        .withOffered(network.offered())
-                        .withClusterVersionMax(ClusterCatalog.SUPPORTED.max())
                         .withLineage(lineage)
                         .withFinding(
                                 new PeerDiscovery(
-                                        network.names(),
-                                        Addresses.parseAll(config.links().seeds())))
+                                        names, Addresses.parseAll(config.links().seeds())))
                         .withUdpPayloadBytes(config.links().udpPayloadBytes())
                         .withBulk(
                                 BulkOptions.DEFAULT
@@ -375,7 +353,7 @@ final class NodeStart {
                 ClusterSecurity.start(
                         new ClusterSecurity.Settings(
                                 config.directory(),
-                                Addresses.own(enrol, network.names()),
+                                Addresses.own(enrol, names),
                                 config.links().certificateValidity(),
                                 catalog.peers()),
                         identity,

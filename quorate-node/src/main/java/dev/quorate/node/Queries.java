@@ -22,7 +22,6 @@ import dev.quorate.query.QueryFailure;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Receipt;
 import dev.quorate.query.ScanOperation;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -182,9 +181,7 @@ public final class Queries {
     ///
     /// @hidden
     public <Q> Queries requiring(Precondition<?, Q> check, Q request) {
-        return ClusterFeature.VIEW_PRECONDITIONS.isIn(clusterVersion())
-                ? with(changed -> changed.precondition = QueryRequest.Named.of(check, request))
-                : this;
+        return with(changed -> changed.precondition = QueryRequest.Named.of(check, request));
     }
 
     /// Reads a view that the caller holds in one group, which has all of [#vshards].
@@ -243,22 +240,6 @@ public final class Queries {
     /// The cluster version, as far as this node has seen.
     public int clusterVersion() {
         return host.metadata().version();
-    }
-
-    /// Refuses a request that nodes of earlier releases cannot read, until the cluster has a
-    /// version.
-    ///
-    /// @hidden
-    public void requireVersion(int version, String feature) {
-        if (clusterVersion() < version) {
-            throw new RejectedException(
-                    new Outcome.Rejected(
-                            Outcome.Code.UNSUPPORTED,
-                            Outcome.Retry.LATER,
-                            null,
-                            "%s needs cluster version %d, and the cluster is at %d; finalize the upgrade"
-                                    .formatted(feature, version, clusterVersion())));
-        }
     }
 
     /// The options for a lookup that precedes a query: it gives no receipt, and takes no snapshot.
@@ -555,8 +536,7 @@ public final class Queries {
     private @Nullable Job openPrefetching(RunningQuery query, long deadlineNanos) {
         if (options.prefetched == null
                 || options.consistency != QueryOptions.Consistency.EACH_VSHARD
-                || options.snapshot != null
-                || !ClusterFeature.PREFETCHED_GATHERS.isIn(clusterVersion())) {
+                || options.snapshot != null) {
             return null;
         }
         long nowNanos = host.scheduler().nanos();

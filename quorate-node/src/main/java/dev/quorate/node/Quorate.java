@@ -5,6 +5,7 @@ import dev.quorate.entity.Entity;
 import dev.quorate.entity.Tasks;
 import dev.quorate.entity.wire.OutboxHost;
 import dev.quorate.metadata.ClosedState;
+import dev.quorate.metadata.Upgrade;
 import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Founders.Plan;
 import dev.quorate.node.call.ClientNode;
@@ -32,7 +33,6 @@ import dev.quorate.node.identity.ClusterSecurity;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.memory.BudgetGate;
 import dev.quorate.node.memory.ServiceBudget;
-import dev.quorate.node.peer.Network;
 import dev.quorate.node.query.QueryOptions;
 import dev.quorate.node.runtime.CallbackThreads;
 import dev.quorate.node.runtime.Callbacks;
@@ -42,6 +42,7 @@ import dev.quorate.node.snapshot.SnapshotTransfer;
 import dev.quorate.placement.ClusterLoad;
 import dev.quorate.service.Service;
 import dev.quorate.transaction.TransactionStatus;
+import dev.quorate.transport.HostNames;
 import dev.quorate.transport.LinkStats;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -188,14 +189,14 @@ public final class Quorate implements Cluster, AutoCloseable {
         if (first.isNeeded()) {
             first.requireSecret();
         } else {
-            var _ = new NodeStart(config, Network.DEFAULT);
+            var _ = new NodeStart(config, HostNames.SYSTEM);
         }
     }
 
     /// Starts a node with another transport for snapshots.
     static Quorate start(
             QuorateConfig config, StateMachineFactory factory, SnapshotTransfer transfer) {
-        return start(config, factory, transfer, Network.DEFAULT);
+        return start(config, factory, transfer, HostNames.SYSTEM);
     }
 
     /// Starts a node with other network settings.
@@ -203,14 +204,13 @@ public final class Quorate implements Cluster, AutoCloseable {
             QuorateConfig config,
             StateMachineFactory factory,
             SnapshotTransfer transfer,
-            Network network) {
+            HostNames names) {
         if (!(factory instanceof EntityHost.Unopened unopened)) {
-            return new Quorate(
-                    config, NodeParts.start(config, factory, transfer, network), factory);
+            return new Quorate(config, NodeParts.start(config, factory, transfer, names), factory);
         }
         EntityHost host = unopened.openFor(config);
         try {
-            Quorate node = start(config, host, transfer, network);
+            Quorate node = start(config, host, transfer, names);
             var _ = node.parts.health().ended().whenComplete((_, _) -> host.close());
             return node;
         } catch (RuntimeException | Error failure) {
@@ -298,7 +298,8 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// @hidden
     @Override
     public String whyClientsLeave() {
-        return health.whyClientsLeave();
+        String tooOld = Upgrade.whyNotServed(parts.groupZero().view()); // O1
+        return tooOld.isEmpty() ? health.whyClientsLeave() : tooOld;
     }
 
     /// @hidden

@@ -9,7 +9,6 @@ import dev.quorate.node.call.ServiceRequests;
 import dev.quorate.node.call.view.OpenSnapshot;
 import dev.quorate.node.memory.BudgetGate;
 import dev.quorate.node.query.BuiltInQueries;
-import dev.quorate.service.ChangesQuery;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.service.ServiceChange;
@@ -246,8 +245,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
         return watchEvents(group, after, commandsTo(consumer));
     }
 
-    /// Watches everything that changes `key`: commands, and from cluster version 4 on also timeouts
-    /// and failed commands.
+    /// Watches everything that changes `key`: commands, timeouts and failed commands.
     ///
     /// @param after the position of a [Reading] or of an earlier [Watch]
     /// @param consumer called for one event at a time
@@ -263,9 +261,8 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
             Consumer<ServiceEvent<C, A>> consumer) {
         Watch.Source source =
                 Watch.following(
-                        node,
+                        node.shards(),
                         vshard(key),
-                        index -> new ChangesQuery(service.name(), key, index).encode(),
                         request ->
                                 new WatchQuery(service.name(), key, request, wantsEveryWake)
                                         .encode());

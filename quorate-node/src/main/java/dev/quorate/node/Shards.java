@@ -57,8 +57,8 @@ public interface Shards {
             VShardId vshard, Bytes query, ReadLevel level, Duration deadline, Reach reach);
 
     /// The epoch since which a vShard belongs to its present group; 0 while that is unknown. Log
-    /// indexes are comparable only within one epoch. So from cluster version 6 on, the number also
-    /// differs between clusters, and changes with a restore or a recovery.
+    /// indexes are comparable only within one epoch. So the number also differs between clusters,
+    /// and changes with a restore or a recovery.
     default long epochOf(VShardId vshard) {
         return 0;
     }

@@ -24,7 +24,7 @@ final class SnapshotPort {
     private SnapshotPort() {}
 
     /// The port; 0 for any free one. A default that cannot be used does not prevent the start,
-    /// since earlier releases did not need that port.
+    /// since snapshots can also travel on the links.
     ///
     /// @param links listen address of the links
     static int choose(QuorateConfig config, InetSocketAddress links, List<KnownPeer> peers) {

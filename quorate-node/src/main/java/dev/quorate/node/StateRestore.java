@@ -19,7 +19,6 @@ import dev.quorate.node.call.ProgramShapes;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.Iterator;
@@ -257,16 +256,10 @@ public final class StateRestore {
         if (refusal != null) {
             throw new Failed(refusal);
         }
-        boolean begins = next.stage() == Stage.CLOSING;
-        if (ClusterFeature.EXCLUSIVE_RESTORES.isIn(view.version())) {
-            long index = commit(new RestoreStep(next));
-            return begins ? new RestoreState(next.name(), index, next.stage()) : next;
-        }
-        // older versions store the stage without checking it
-        RestoreState numbered =
-                begins ? new RestoreState(next.name(), view.index() + 1, next.stage()) : next;
-        commit(numbered.stored());
-        return numbered;
+        long index = commit(new RestoreStep(next));
+        return next.stage() == Stage.CLOSING
+                ? new RestoreState(next.name(), index, next.stage())
+                : next;
     }
 
     private long commit(MetadataEntry entry) {
@@ -340,10 +333,8 @@ public final class StateRestore {
         return !shards(number).empty(List.of(vshard)).isEmpty();
     }
 
-
     private void send(long number, VShardId vshard, Iterable<Bytes> pieces) {
         ClosedShards shards = shards(number);
-        shards.skip(vshard, 0);
         for (Bytes piece : pieces) {
             shards.load(vshard, piece);
         }

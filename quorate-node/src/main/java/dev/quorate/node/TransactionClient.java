@@ -20,7 +20,7 @@ import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
 /// Runs transactions and snapshots across groups. Together with plain writes and linearizable reads
-/// they are strictly serializable. Thread-safe; needs cluster version 4.
+/// they are strictly serializable. Thread-safe.
 ///
 /// A body may run several times and on another thread, and a run that is discarded may see
 /// inconsistent values. So it must have no effects except through its parameter. Only the result or
@@ -138,7 +138,7 @@ public final class TransactionClient {
     /// pass the request itself if it has further content, such as an amount.
     ///
     /// With entities the result is kept for a day, or as [#keepingResults] says, also in backups;
-    /// otherwise for half an hour. Needs cluster version 6.
+    /// otherwise for half an hour.
     @SuppressWarnings("unchecked") // the codec was made from this class
     public <R extends @Nullable Object> R transactOnce(
             String idempotencyKey,

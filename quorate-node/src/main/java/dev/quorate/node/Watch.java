@@ -15,13 +15,11 @@ import dev.quorate.service.WatchCursor;
 import dev.quorate.service.WatchCursor.Step;
 import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -74,9 +72,9 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /// A place in the changes of a key, from which they can be watched. It may be stored. From
-    /// cluster version 6 on, a watch ends with a [CompactedException] if its position is of another
-    /// cluster, or from before a restore or a recovery.
+    /// A place in the changes of a key, from which they can be watched. It may be stored. A watch
+    /// ends with a [CompactedException] if its position is of another cluster, or from before a
+    /// restore or a recovery.
     ///
     /// @param epoch identifies the log that is meant, see [Shards#epochOf]; 0 for the present log
     /// @param index all changes up to this log index are known
@@ -120,36 +118,22 @@ public final class Watch implements AutoCloseable {
     ///
     /// @param query encodes the request for the changes after an index
     public static Source source(Shards shards, VShardId vshard, LongFunction<Bytes> query) {
-        return new ShardSource(shards, vshard, query, () -> false, _ -> Bytes.EMPTY);
+        return new ShardSource(shards, vshard, query, /* canFollow= */ false, _ -> Bytes.EMPTY);
     }
 
-    /// Like [#source], but from cluster version 4 on the watch continues when the shard moves.
+    /// Like [#source], but the watch continues when the shard moves.
     ///
     /// @param follow encodes the query for a [dev.quorate.service.KeyHistory]
     public static Source following(
-            Cluster cluster,
-            VShardId vshard,
-            LongFunction<Bytes> query,
-            Function<WatchRequest, Bytes> follow) {
-        return new ShardSource(
-                cluster.shards(),
-                vshard,
-                query,
-                () -> ClusterFeature.MOVING_WATCHES.isIn(cluster.version()),
-                follow);
-    }
-
-    /// Like [#following], for machines that exist only from cluster version 4 on.
-    static Source alwaysFollowing(
             Shards shards, VShardId vshard, Function<WatchRequest, Bytes> follow) {
-        return new ShardSource(shards, vshard, _ -> Bytes.EMPTY, () -> true, follow);
+        return new ShardSource(shards, vshard, _ -> Bytes.EMPTY, /* canFollow= */ true, follow);
     }
 
     private record ShardSource(
             Shards shards,
             VShardId vshard,
             LongFunction<Bytes> inLog,
-            BooleanSupplier follows,
+            boolean canFollow,
             Function<WatchRequest, Bytes> inAnyLog)
             implements Source, NodeBoundary.Owner {
         @Override
@@ -165,11 +149,6 @@ public final class Watch implements AutoCloseable {
         @Override
         public CompletableFuture<Outcome> after(long index, Replica replica) {
             return shards.ask(vshard, inLog.apply(index), replica.level(), WAIT, replica.reach());
-        }
-
-        @Override
-        public boolean canFollow() {
-            return follows.getAsBoolean();
         }
 
         @Override

@@ -3,6 +3,7 @@ package dev.quorate.node;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
+import dev.quorate.metadata.Upgrade;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.node.ShardChangeSender.ForGroup;
 import dev.quorate.node.identity.GroupZero;
@@ -10,7 +11,7 @@ import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -84,10 +85,7 @@ public final class WholeState {
         Set<GroupId> groups = new TreeSet<>(locate(before));
         // ends a pause that never began: if a group is down, the others are not stopped in vain
         changes.decided(pauses(groups, scheduler.randomId(), 0), REQUEST, UNAVAILABLE);
-        T result =
-                !ClusterFeature.TRANSACTIONS.isIn(before.version())
-                        ? paused(groups, limit, action)
-                        : locked(groups, limit, action);
+        T result = locked(groups, limit, action);
         if (result == null) {
             throw new Failed("the groups could not all be stopped for " + limit + "; try again");
         }
@@ -172,9 +170,6 @@ public final class WholeState {
     /// moves are asked.
     private List<GroupId> locate(MetadataView view) {
         List<VShardMoves.Row> moves = view.vshardMoves().rows();
-        if (!moves.isEmpty() && !ClusterFeature.BACKUPS_DURING_MOVES.isIn(view.version())) {
-            throw new Failed("vShards are moving between groups; try again when they have arrived");
-        }
         List<ForGroup> questions =
                 moves.stream()
                         .map(move ->
@@ -211,8 +206,8 @@ public final class WholeState {
         if (view == null) {
             throw new Failed("the metadata (group 0) does not answer; try again");
         }
-        if (view.version() < ShardChange.VERSION) {
-            throw new Failed("this needs cluster version 2: complete the rolling upgrade first");
+        if (!ClusterVersion.isServed(view.version())) {
+            throw new Failed(Upgrade.whyNotServed(view));
         }
         return view;
     }

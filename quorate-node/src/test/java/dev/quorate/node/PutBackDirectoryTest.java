@@ -78,7 +78,7 @@ class PutBackDirectoryTest {
 
     @Test
     void aCopyThatIsStartedBesideTheNodeIsRefusedAndTheNodeGoesOn() throws Exception {
-        try (Quorate second = trio.beginCopy(victim, copy)) {
+        try (Quorate second = trio.beginCopy(copy)) {
             assertThat(awaitRemoved(second)).contains("has lost data", "or is a copy");
         }
 
@@ -95,7 +95,7 @@ class PutBackDirectoryTest {
         delete(copy);
         copy(home, copy);
 
-        try (Quorate moved = trio.beginCopy(victim, copy)) {
+        try (Quorate moved = trio.beginCopy(copy)) {
             // with its votes, the two nodes would be a majority
             Trio.patiently()
                     .until(() ->

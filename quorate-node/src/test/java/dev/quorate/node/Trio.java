@@ -9,14 +9,12 @@ import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Founders.Plan;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.peer.Network;
 import dev.quorate.node.snapshot.BulkTransfer;
 import dev.quorate.node.snapshot.SnapshotTransfer;
 import dev.quorate.transport.HostNames;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -46,7 +43,6 @@ public final class Trio implements AutoCloseable {
     private final int size;
     private final LocalTransfers transfers = new LocalTransfers();
     private final Map<Integer, Quorate> nodes = new ConcurrentSkipListMap<>();
-    private final Map<Integer, FeatureSet> offered = new TreeMap<>();
     private boolean overTheNetwork;
     private HostNames names = HostNames.SYSTEM;
     private Function<Path, StateMachineFactory> machines =
@@ -124,11 +120,6 @@ public final class Trio implements AutoCloseable {
         return Ports.free(count).stream().map(port -> "127.0.0.1:" + port).toList();
     }
 
-    /// From its next start on, a node says that it understands no more than this.
-    void offers(int i, FeatureSet understood) {
-        offered.put(i, understood);
-    }
-
     void startAll() {
         for (int i = 1; i <= size; i++) {
             begin(i);
@@ -146,21 +137,21 @@ public final class Trio implements AutoCloseable {
     void begin(int i) {
         SnapshotTransfer transfer =
                 overTheNetwork ? new BulkTransfer() : transfers.of(new NodeId(i));
-        nodes.put(i, begin(i, directory.resolve("n" + i), transfer));
+        nodes.put(i, begin(directory.resolve("n" + i), transfer));
     }
 
-    private Quorate begin(int i, Path own, SnapshotTransfer transfer) {
+    private Quorate begin(Path own, SnapshotTransfer transfer) {
         return Quorate.start(
                 QuorateConfig.load(own, Map.of(), Map.of()),
                 machines.apply(own.resolve("data")),
                 transfer,
-                new Network(offered.getOrDefault(i, FeatureSet.OURS), names));
+                names);
     }
 
     /// Starts a copy of a node's directory at an address of its own. The caller closes it.
-    Quorate beginCopy(int i, Path copy) throws IOException {
+    Quorate beginCopy(Path copy) throws IOException {
         listen(copy, freeAddress());
-        return begin(i, copy, new BulkTransfer());
+        return begin(copy, new BulkTransfer());
     }
 
     void awaitReady(int i) {

@@ -132,8 +132,7 @@ public record Column(String name, ValueType type, int size, Search search) {
         return type != ValueType.LIST ? this : size == 1 ? string(name) : integer(name);
     }
 
-    /// Whether only a table of entities can have it. Releases before cluster version 7 cannot read
-    /// such a column.
+    /// Whether only a table of entities can have it.
     ///
     /// @hidden
     public boolean needsEntities() {

@@ -1,9 +1,7 @@
 package dev.quorate.tables;
 
-import dev.quorate.node.Queries;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.nio.charset.StandardCharsets;
@@ -72,18 +70,6 @@ public record Table(
     /// @hidden
     public Table from(EntitySource source) {
         return new Table(name, columns, placement, source);
-    }
-
-    /// Refuses a query of columns that some node of the cluster cannot read.
-    ///
-    /// @hidden
-    public void requireSupported(Queries queries) {
-        columns.stream()
-                .filter(Column::needsEntities)
-                .forEach(one ->
-                        queries.requireVersion(
-                                ClusterFeature.SEARCH_BOXES.since(),
-                                "the column " + one.describe()));
     }
 
     /// Checks the names and types of the columns.

@@ -18,7 +18,6 @@ import dev.quorate.sim.workload.SessionHolder;
 import dev.quorate.sim.workload.SessionNodes;
 import dev.quorate.sim.world.World;
 import dev.quorate.types.ClusterFeature;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.PeerMessage;
@@ -75,7 +74,7 @@ final class ClientSessionsRun implements RegisterApplication {
                 random.chance(0.3) ? config.withFrequentSnapshots(16) : config,
                 faults.withLossesMax(0),
                 24,
-                cluster.drawBuild(ClusterVersion.V5));
+                cluster.drawBuild());
         simulation = cluster.simulation();
         nodes = LongStream.rangeClosed(1, cluster.config().nodes()).mapToObj(NodeId::new).toList();
         world = simulation.node(nodes.getFirst()).world();
@@ -209,9 +208,7 @@ final class ClientSessionsRun implements RegisterApplication {
             }
         }
         simulation.run(Duration.ofSeconds(1));
-        if (ClusterFeature.CLIENT_PROTOCOL_2.isIn(simulation.newestView().version())) {
-            reuseRoom(greedy);
-        }
+        reuseRoom(greedy);
         result(retried(() -> node.close(greedy, session).thenApply(_ -> true)));
         return simulation;
     }

@@ -79,10 +79,7 @@ final class CoordinationRun implements RegisterApplication {
                         draw.trace,
                         MachineKind.REGISTERS);
         world.application = this;
-        world.firstBuild =
-                random.chance(0.4)
-                        ? draw.buildBeforeUpgrade(ClusterVersion.V3)
-                        : ClusterVersion.LATEST;
+        world.firstBuild = random.chance(0.4) ? World.PREVIOUS_BUILD : ClusterVersion.LATEST;
         check = new CoordinationCheck(world);
         simulation = new Simulation(world, Workload::new);
         draw.played = simulation;

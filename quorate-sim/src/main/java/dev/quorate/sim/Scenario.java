@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The scenarios of the simulator. Configuration and faults follow from the seed.
 ///
-/// From cluster version 4 on, every scenario also compares replicas, and fails on a mismatch that
-/// no fault has caused.
+/// Every scenario also compares replicas, and fails on a mismatch that no fault has caused.
 public enum Scenario {
     /// No faults, any configuration.
     CALM {
@@ -175,6 +174,19 @@ public enum Scenario {
             return upgrade(draw);
         }
     },
+    /// All nodes of a cluster version below 7 stop, and start with the new build (rules O1 and O2).
+    OLD_LOGS {
+        @Override
+        Simulation play(Draw draw) {
+            Prng random = draw.random;
+            SimConfig config =
+                    SimConfig.drawn(random).resized(3, 1 + random.nextInt(3)).withReplicas(3);
+            Faults storm = random.chance(0.3) ? Faults.NONE : Faults.storm(random);
+            Shape shape = draw.shape(config, storm.withLossesMax(0), 3);
+            int build = random.nextInt(World.OLD_BUILD, ClusterVersion.OLDEST_SERVED);
+            return new OldLogsRun(simulation(draw, shape.config(), build), shape, random).play();
+        }
+    },
     /// A replica's state changes outside the log; it is found and repaired, with all kinds of
     /// faults.
     REPAIR {
@@ -265,8 +277,7 @@ public enum Scenario {
 
         @Override
         Simulation simulation(Draw draw, SimConfig config) {
-            return simulation(draw, config, draw.build(ClusterVersion.V5))
-                    .cancelMoves(draw.random.nextInt(8));
+            return simulation(draw, config, draw.build()).cancelMoves(draw.random.nextInt(8));
         }
     },
     /// Disks and engines that hang or crawl, on a minority or on all nodes.
@@ -364,7 +375,7 @@ public enum Scenario {
         @Override
         Simulation play(Draw draw) {
             SimConfig config = draw.shape(SimConfig.ordinary(3, 1), Faults.NONE, 1).config();
-            int build = draw.build(ClusterVersion.V5);
+            int build = draw.build();
             return new ObserverRun(simulation(draw, config, build), config, draw.random)
                     .play(build);
         }
@@ -385,7 +396,7 @@ public enum Scenario {
                                     Faults.crashes(random),
                                     Faults.partitions(random)));
             Shape shape = draw.shape(config, faults.withLossesMax(0), 4);
-            Simulation simulation = simulation(draw, shape.config(), draw.build(ClusterVersion.V4));
+            Simulation simulation = simulation(draw, shape.config(), draw.build());
             return new ReplicationFactorRun(simulation, shape, random).play();
         }
     };
@@ -423,23 +434,10 @@ public enum Scenario {
             return shape;
         }
 
-        /// The build of a run without an upgrade: the latest, and for every fifth seed an older
-        /// one.
-        int build(int oldest) {
-            return variant.isHarsh() && seed % 5 == 0
-                    ? new Prng(seed ^ 0xB01DL).nextInt(oldest, variant.previousVersion() + 1)
-                    : ClusterVersion.LATEST;
-        }
-
-        /// The build from which an upgrade begins: the previous one for half of the seeds.
-        int buildBeforeUpgrade(int oldest) {
-            if (!variant.isHarsh()) {
-                return oldest;
-            }
-            Prng own = new Prng(seed ^ 0xB01DL);
-            return own.nextBoolean()
-                    ? variant.previousVersion()
-                    : own.nextInt(oldest, variant.previousVersion());
+        /// The build of a run without an upgrade: the latest, and for every fifth seed the one
+        /// before.
+        int build() {
+            return variant.isHarsh() && seed % 5 == 0 ? World.PREVIOUS_BUILD : World.NEW_BUILD;
         }
 
         /// The faults that have occurred so far.
@@ -524,7 +522,7 @@ public enum Scenario {
         SimConfig config = SimConfig.drawn(random);
         Faults storm = random.chance(0.3) ? Faults.NONE : Faults.storm(random).withLossesMax(0);
         Shape shape = draw.shape(config, storm, 10);
-        int oldBuild = draw.buildBeforeUpgrade(World.OLD_BUILD);
+        int oldBuild = World.PREVIOUS_BUILD;
         Simulation simulation =
                 simulation(draw, shape.config(), oldBuild).startAll().startClients();
         for (int id = 1; id <= shape.config().nodes(); id++) {
@@ -670,9 +668,7 @@ public enum Scenario {
 
     Simulation simulation(Draw draw, SimConfig config) {
         return simulation(
-                draw,
-                config,
-                draw.variant.isHarsh() ? draw.build(World.OLD_BUILD) : World.OLD_BUILD);
+                draw, config, draw.variant.isHarsh() ? draw.build() : World.PREVIOUS_BUILD);
     }
 
     Simulation simulation(Draw draw, SimConfig config, int build) {

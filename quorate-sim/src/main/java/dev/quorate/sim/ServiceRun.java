@@ -35,9 +35,7 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
             return run.play(
                     cluster,
                     new BankModel(),
-                    draw.random.chance(0.3)
-                            ? draw.buildBeforeUpgrade(ClusterVersion.V3)
-                            : ClusterVersion.LATEST);
+                    draw.random.chance(0.3) ? World.PREVIOUS_BUILD : ClusterVersion.LATEST);
         } catch (AssertionError failure) {
             throw cluster.unsafe(String.valueOf(failure.getMessage()), failure);
         }
@@ -53,9 +51,7 @@ record ServiceRun(String label, Scenario.Draw draw, Services services, ServiceAu
                     run.play(
                             cluster,
                             new FailingServices(),
-                            draw.random.chance(0.3)
-                                    ? draw.buildBeforeUpgrade(ClusterVersion.V4)
-                                    : ClusterVersion.LATEST);
+                            draw.random.chance(0.3) ? World.PREVIOUS_BUILD : ClusterVersion.LATEST);
             for (int second = 0; second < 30; second++) {
                 Map<GroupId, Long> before = commitIndexes(simulation);
                 simulation.run(Duration.ofSeconds(1));

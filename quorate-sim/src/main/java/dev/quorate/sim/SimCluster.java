@@ -312,19 +312,9 @@ public final class SimCluster {
         return Math.floorMod(draw.seed, seeds) == seeds - 1;
     }
 
-    /// A build for [#create]: the latest, and for every fifth seed one from `oldest` on.
-    public int drawBuild(int oldest) {
-        return draw.build(oldest);
-    }
-
-    /// A build from which an upgrade begins: the previous one, or one from `oldest` on.
-    public int drawBuildBeforeUpgrade(int oldest) {
-        return draw.buildBeforeUpgrade(oldest);
-    }
-
-    /// The highest cluster version that any node has applied. A view may be older after a restart.
-    public int highestVersion() {
-        return world().clusterVersion;
+    /// A build for [#create]: the latest, and for every fifth seed the one before.
+    public int drawBuild() {
+        return draw.build();
     }
 
     /// The build with which the nodes have begun.

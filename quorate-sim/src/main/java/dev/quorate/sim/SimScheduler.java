@@ -104,7 +104,7 @@ public class SimScheduler implements Scheduler {
         return join(future);
     }
 
-    /// [Scheduler#get] declares the exception, but the released signature of [#get] does not.
+    /// [Scheduler#get] declares the exception, but [#get] does not.
     @SuppressWarnings("unchecked")
     private static <E extends Exception> void interrupt() throws E {
         throw (E) new InterruptedException();

@@ -47,7 +47,7 @@ public final class Simulation {
     /// Maximum number of nodes that can join the founders.
     private static final int JOINERS_MAX = 6;
 
-    private final World world;
+    final World world;
     final EventLoop loop;
     final SimNetwork network;
     final Invariants invariants;

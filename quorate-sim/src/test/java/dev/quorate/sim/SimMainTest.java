@@ -136,7 +136,7 @@ class SimMainTest {
         assertThat(run("--seed", "0x2@99")).isEqualTo(2);
         assertThat(output.toString())
                 .containsSubsequence(
-                        "clusterVersion=1,",
+                        "clusterVersion=7,",
                         "clusterVersion=" + ClusterVersion.LATEST,
                         "unknown edition");
     }

@@ -1,15 +1,12 @@
 package dev.quorate.transport;
 
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// State of the link to one peer at one moment. Counters start with this node.
 ///
 /// @param up whether frames can be sent to the peer
 /// @param breaker whether the peer counts as reachable
-/// @param features features that both sides support; null while the link is down
 /// @param rttMicros last round-trip time of a keepalive, including its time in the queue of lane 0;
 ///   0 if none was measured on this connection
 /// @param bytesOut bytes of frames passed to the carrier
@@ -24,7 +21,6 @@ public record LinkStats(
         NodeId peer,
         boolean up,
         Reach breaker,
-        @Nullable FeatureSet features,
         long rttMicros,
         long bytesOut,
         long framesOut,

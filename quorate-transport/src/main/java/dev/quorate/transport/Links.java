@@ -5,7 +5,6 @@ import dev.quorate.transport.tcp.TcpProtocol;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.types.Limits;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -26,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// across lanes or after a reconnect. All methods may be called from any thread, and only [#close]
 /// blocks.
 public interface Links extends AutoCloseable {
+    /// The version of framing and headers.
+    int PROTOCOL = 1;
+
     /// Lanes of a link. Lane 0 carries traffic that must not wait behind bulk data: votes,
     /// heartbeats, reads.
     int LANES = 4;
@@ -71,9 +73,8 @@ public interface Links extends AutoCloseable {
     /// keepalive, and refuse this node if it restarts with a shorter journal (rule R7).
     void journalReached(JournalPosition journal);
 
-    /// Features that both this node and the peer support; null while the link is down. The peer
-    /// refuses frames of types that are not included.
-    @Nullable FeatureSet features(NodeId peer);
+    /// Whether frames can be sent to a peer, directly or through a relay.
+    boolean isLinked(NodeId peer);
 
     /// State and counters of all links, by node.
     List<LinkStats> stats();

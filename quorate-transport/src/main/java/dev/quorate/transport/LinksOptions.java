@@ -5,7 +5,6 @@ import dev.quorate.transport.failure.BindFailure;
 import dev.quorate.transport.link.SendQueue;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -33,11 +32,9 @@ public final class LinksOptions {
     private Timing timing = Timing.DEFAULT;
     private int udpPayloadBytes = 1200;
     private int queueBytesMax = 16 << 20;
-    private FeatureSet offered = FeatureSet.OURS;
     private BulkOptions bulk = BulkOptions.DEFAULT;
     private PeerDiscovery finding = PeerDiscovery.DEFAULT;
     private Lineage lineage = Lineage.UNKNOWN;
-    private int clusterVersionMax = 0;
     private boolean oneLoop = Runtime.getRuntime().availableProcessors() < PROCESSORS_FOR_TWO_LOOPS;
 
     /// Timeouts and intervals of links.
@@ -137,11 +134,6 @@ public final class LinksOptions {
         return with(copy -> copy.queueBytesMax = bytes);
     }
 
-    /// Copy that announces only these features; fewer than the real ones to emulate an older node.
-    public LinksOptions withOffered(FeatureSet understood) {
-        return with(copy -> copy.offered = understood);
-    }
-
     /// Copy with other settings of bulk transfers.
     public LinksOptions withBulk(BulkOptions options) {
         return with(copy -> copy.bulk = options);
@@ -157,11 +149,6 @@ public final class LinksOptions {
         return with(copy -> copy.lineage = other);
     }
 
-    /// Copy that announces the newest cluster version that the build supports.
-    public LinksOptions withClusterVersionMax(int version) {
-        return with(copy -> copy.clusterVersionMax = version);
-    }
-
     /// Copy with one event loop for all links, or with one for each direction. By default it
     /// depends on the number of processors.
     public LinksOptions withOneLoop(boolean one) {
@@ -174,11 +161,9 @@ public final class LinksOptions {
         copy.timing = timing;
         copy.udpPayloadBytes = udpPayloadBytes;
         copy.queueBytesMax = queueBytesMax;
-        copy.offered = offered;
         copy.bulk = bulk;
         copy.finding = finding;
         copy.lineage = lineage;
-        copy.clusterVersionMax = clusterVersionMax;
         copy.oneLoop = oneLoop;
         change.accept(copy);
         return copy;
@@ -223,11 +208,6 @@ public final class LinksOptions {
         return queueBytesMax;
     }
 
-    /// Features to announce.
-    public FeatureSet offered() {
-        return offered;
-    }
-
     /// Settings of bulk transfers.
     public BulkOptions bulk() {
         return bulk;
@@ -241,11 +221,6 @@ public final class LinksOptions {
     /// Earlier boots of the node: peers refuse it if it has lost data of one of them.
     public Lineage lineage() {
         return lineage;
-    }
-
-    /// Newest cluster version that the build supports; 0 to announce none.
-    public int clusterVersionMax() {
-        return clusterVersionMax;
     }
 
     /// Whether all links use the same event loop.

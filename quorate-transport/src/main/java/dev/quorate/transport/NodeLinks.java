@@ -11,7 +11,6 @@ import dev.quorate.transport.link.PeerLinks;
 import dev.quorate.transport.link.PeerListener;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -109,8 +108,8 @@ final class NodeLinks implements Links {
     }
 
     @Override
-    public @Nullable FeatureSet features(NodeId peer) {
-        return links.features(peer);
+    public boolean isLinked(NodeId peer) {
+        return links.isLinked(peer);
     }
 
     @Override

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.transport.TestCluster.Node;
 import dev.quorate.transport.link.Hello;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
@@ -198,7 +199,7 @@ class HostileBytesTest {
     }
 
     private Hello hello() {
-        return new Hello(1, 1, 0, cluster.id, N2, 1, 1, "raw", 0, List.of(), 0);
+        return new Hello(1, 1, 0, cluster.id, N2, 1, 1, "raw", 0, List.of(), ClusterVersion.LATEST);
     }
 
     private static ByteBuffer lane(int lane) {

@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.transport.TestCluster.Node;
 import dev.quorate.transport.link.Hello;
 import dev.quorate.types.ClusterId;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicSslContext;
@@ -196,14 +197,35 @@ class RefusalTest {
                         valid.build(),
                         0,
                         List.of(),
-                        0);
+                        ClusterVersion.LATEST);
         refusedAtHello(foreign, "it belongs to cluster 00000000000000010000000000000001");
     }
 
     @Test
     void helloOfAnotherProtocolIsRefused() throws Exception {
-        Hello later = new Hello(2, 3, 0, cluster.id, N2, 1, 1, "later", 0, List.of(), 0);
+        Hello later =
+                new Hello(
+                        2,
+                        3,
+                        0,
+                        cluster.id,
+                        N2,
+                        1,
+                        1,
+                        "later",
+                        0,
+                        List.of(),
+                        ClusterVersion.LATEST);
         refusedAtHello(later, "it supports protocol 2 to 3, this node 1 to 1");
+    }
+
+    /// Rule O3. The first releases announce no version.
+    @Test
+    void aReleaseBeforeTheOldestServedVersionIsRefusedWithTheRemedy() throws Exception {
+        for (int version : List.of(0, ClusterVersion.V6)) {
+            Hello old = new Hello(1, 1, 0, cluster.id, N2, 1, 1, "old", 0, List.of(), version);
+            refusedAtHello(old, "Stop all nodes and start them with the new release");
+        }
     }
 
     @Test
@@ -215,7 +237,19 @@ class RefusalTest {
     @Test
     void secondNodeAtTheSameBootEpochIsRefused() throws Exception {
         sendOnce(hello(N2, 5));
-        Hello clone = new Hello(1, 1, 0, cluster.id, N2, 5, 77, "clone", 0, List.of(), 0);
+        Hello clone =
+                new Hello(
+                        1,
+                        1,
+                        0,
+                        cluster.id,
+                        N2,
+                        5,
+                        77,
+                        "clone",
+                        0,
+                        List.of(),
+                        ClusterVersion.LATEST);
         refusedAtHello(clone, "two processes run as n2 at boot epoch 5");
     }
 
@@ -298,7 +332,18 @@ class RefusalTest {
     }
 
     private Hello hello(NodeId node, long bootEpoch) {
-        return new Hello(1, 1, 0, cluster.id, node, bootEpoch, 1, "raw", 0, List.of(), 0);
+        return new Hello(
+                1,
+                1,
+                0,
+                cluster.id,
+                node,
+                bootEpoch,
+                1,
+                "raw",
+                0,
+                List.of(),
+                ClusterVersion.LATEST);
     }
 
     private static ByteBuffer lane(int lane) {

@@ -10,7 +10,6 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.transport.TestCluster.Node;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -90,7 +89,7 @@ class RelayedLinksTest {
         assertThat(two.events().texts(N1)).isEqualTo(texts);
         assertThat(List.of(Bytes.wrap(largest)).equals(one.events().frames.get(N2))).isTrue();
         assertThat(nodes.get(2).events().frames).isEmpty();
-        assertThat(one.links().features(N2)).isEqualTo(FeatureSet.OURS);
+        assertThat(one.links().isLinked(N2)).isTrue();
         assertThat(link(one, N2).up()).isTrue();
         assertThat(Objects.requireNonNull(relay(one, N2).detour()).relay()).isEqualTo(N3);
         assertThat(relay(one, N2).framesRelayed()).isEqualTo(texts.size());

@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.transport.TestCluster.Node;
 import dev.quorate.transport.link.Hello;
 import dev.quorate.types.ClusterId;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -81,7 +82,19 @@ class TcpRefusalTest {
 
     @Test
     void helloOfAnotherClusterIsRefused() throws Exception {
-        Hello foreign = new Hello(1, 1, 0, new ClusterId(1, 1), N2, 1, 1, "raw", 0, List.of(), 0);
+        Hello foreign =
+                new Hello(
+                        1,
+                        1,
+                        0,
+                        new ClusterId(1, 1),
+                        N2,
+                        1,
+                        1,
+                        "raw",
+                        0,
+                        List.of(),
+                        ClusterVersion.LATEST);
         refused(cluster.identity(N2), foreign.frame(), "it belongs to cluster 0000");
     }
 
@@ -169,6 +182,17 @@ class TcpRefusalTest {
     }
 
     private Hello hello(NodeId node, long bootEpoch) {
-        return new Hello(1, 1, 0, cluster.id, node, bootEpoch, 1, "raw", 0, List.of(), 0);
+        return new Hello(
+                1,
+                1,
+                0,
+                cluster.id,
+                node,
+                bootEpoch,
+                1,
+                "raw",
+                0,
+                List.of(),
+                ClusterVersion.LATEST);
     }
 }

@@ -20,6 +20,7 @@ import dev.quorate.transport.link.Hello;
 import dev.quorate.transport.tcp.TcpFrames;
 import dev.quorate.transport.tls.CertificateBuilder;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.FrameType;
 import io.netty.handler.codec.quic.QuicChannel;
@@ -254,7 +255,8 @@ class UnauthorizedClientsTest {
     }
 
     private ByteBuffer hello() {
-        return new Hello(1, 1, 0, cluster.id, N2, 1, 1, "raw", 0, List.of(), 0).frame();
+        return new Hello(1, 1, 0, cluster.id, N2, 1, 1, "raw", 0, List.of(), ClusterVersion.LATEST)
+                .frame();
     }
 
     private static int freePort() throws IOException {

@@ -1,5 +1,6 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.admin.olddata.ChangePosition;
 import dev.quorate.metadata.RestorableRange;
 import dev.quorate.node.archive.ArchiveCheck;
 import dev.quorate.node.archive.BackupCatalog;

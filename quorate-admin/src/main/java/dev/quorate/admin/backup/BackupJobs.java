@@ -5,6 +5,7 @@ import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.RestoreState;
+import dev.quorate.metadata.Upgrade;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.StateRestore;
@@ -26,7 +27,6 @@ import dev.quorate.node.objects.RequestRetries;
 import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.node.standby.StandbyHost;
 import dev.quorate.storage.files.DurableFiles;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.PrintableText;
 import java.io.Closeable;
 import java.io.IOException;
@@ -117,6 +117,15 @@ public final class BackupJobs implements AutoCloseable {
         if (closed != null) {
             throw new IllegalArgumentException(StandbyJobs.sentence(closed.refusal()));
         }
+        requireServed();
+    }
+
+    /// Rule O1.
+    private void requireServed() {
+        String cause = Upgrade.whyNotServed(node.metadata().view());
+        if (!cause.isEmpty()) {
+            throw new IllegalArgumentException(StandbyJobs.sentence(cause));
+        }
     }
 
     synchronized boolean isIdle() {
@@ -136,7 +145,7 @@ public final class BackupJobs implements AutoCloseable {
     /// The running job, or the last one.
     public synchronized BackupProgress progress() {
         BackupProgress job = last.isRunning() ? counters.of(last) : last;
-        RunningArchive archive = duties.archive();
+        SegmentArchive archive = duties.archive();
         ArchiveProgress own = archive == null ? ArchiveProgress.NONE : archive.progress();
         return job.with(
                 own.isOn() || !own.problem().isEmpty()
@@ -249,8 +258,8 @@ public final class BackupJobs implements AutoCloseable {
         }
     }
 
-    private @Nullable RunningArchive archiveIn(TargetAddress target) {
-        RunningArchive present = duties.archive();
+    private @Nullable SegmentArchive archiveIn(TargetAddress target) {
+        SegmentArchive present = duties.archive();
         return present != null && present.plan().target().equals(target) ? present : null;
     }
 
@@ -261,10 +270,7 @@ public final class BackupJobs implements AutoCloseable {
     /// @throws IllegalArgumentException if the directory does not suit, or the cluster does not
     ///   answer
     public void schedule(TargetAddress target, Duration interval, int keep) throws IOException {
-        if (!ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())) {
-            throw new IllegalArgumentException(
-                    "A schedule needs cluster version 4: see `quorate upgrade`.");
-        }
+        requireServed();
         requireValid(target);
         requireSameKeys(target, duties.archiveTarget());
         BackupSchedule schedule = new BackupSchedule(target, interval, Instant.now(), keep);
@@ -281,10 +287,6 @@ public final class BackupJobs implements AutoCloseable {
                 || !(target.keyFile().isEmpty() || Path.of(target.keyFile()).isAbsolute())) {
             throw new IllegalArgumentException(
                     "The directory and the key file must each be an absolute path, in one line.");
-        }
-        if (!target.isPlainDirectory() && !ClusterFeature.ARCHIVE_SEGMENTS.isIn(node.version())) {
-            throw new IllegalArgumentException(
-                    "Buckets and key files need cluster version 5: see `quorate upgrade`.");
         }
     }
 
@@ -311,8 +313,8 @@ public final class BackupJobs implements AutoCloseable {
         }
     }
 
-    /// Starts to archive all changes, and to write a backup. From cluster version 4 on, any node
-    /// that has the directory continues the archive; before, this node does after a restart.
+    /// Starts to archive all changes, and to write a backup. Any node that has the directory
+    /// continues the archive.
     ///
     /// @param target as for [#backup]
     /// @throws IllegalArgumentException if another job runs, or an archive elsewhere
@@ -364,7 +366,7 @@ public final class BackupJobs implements AutoCloseable {
         // if another node becomes the archive's writer, it sees that the first backup is under way
         try (Closeable _ = target.isBucket() ? () -> {} : DirectoryDrafts.of(catalog).begin()) {
             duties.startArchive(target, keep);
-            RunningArchive changes = archiveIn(target);
+            SegmentArchive changes = archiveIn(target);
             if (changes == null) {
                 throw new BackupFailed(
                         "the archive of changes could not begin: repeat the command");
@@ -388,23 +390,18 @@ public final class BackupJobs implements AutoCloseable {
     /// @param forces whether to end the archive although writes are lost
     /// @return sentences about what can be restored, each after a space
     public String stopArchive(TargetAddress target, boolean forces) throws IOException {
-        if (ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())) {
-            var _ = node.settings().confirm(CONFIRMED);
-        }
+        var _ = node.settings().confirm(CONFIRMED);
         BackupSchedule schedule = duties.schedule();
         boolean isScheduled =
                 schedule != null && schedule.target().location().equals(target.location());
         boolean isArchived = target.location().equals(Objects.toString(duties.archiveTarget(), ""));
         if (!isScheduled && !isArchived) {
             throw new IllegalArgumentException(
-                    !ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())
-                            ? "This node does not archive changes in %s: name the node that does, with --admin."
-                                    .formatted(target)
-                            : "The cluster does not archive changes in %s, and has no schedule of backups there. Its archive: %s. Its schedule: %s."
-                                    .formatted(
-                                            target,
-                                            Objects.toString(duties.archiveTarget(), "none"),
-                                            schedule == null ? "none" : schedule.target()));
+                    "The cluster does not archive changes in %s, and has no schedule of backups there. Its archive: %s. Its schedule: %s."
+                            .formatted(
+                                    target,
+                                    Objects.toString(duties.archiveTarget(), "none"),
+                                    schedule == null ? "none" : schedule.target()));
         }
         boolean isSealed = node.closed() instanceof HandOverState handOver && handOver.isSealed();
         if (isArchived && !isSealed) {
@@ -423,7 +420,7 @@ public final class BackupJobs implements AutoCloseable {
     }
 
     private String drain(boolean forces) {
-        RunningArchive archive = duties.archive();
+        SegmentArchive archive = duties.archive();
         ArchiveDrain.Result result =
                 archive == null ? null : archive.drain(forces ? CANCEL_WAIT : DRAIN_WAIT);
         if (result == null) {

@@ -1,5 +1,6 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.admin.olddata.ChangeReader;
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.backup.RowChange;
 import dev.quorate.metadata.ObserverRights;
@@ -13,11 +14,9 @@ import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ChangeLoader;
 import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.node.backup.ClusterImport;
-import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.placement.Layout;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -119,7 +118,6 @@ final class BackupLoader {
     private String load(StoredBackup source) throws IOException {
         Verified base = verified(source);
         StoredBackup.Content content = base.content();
-        source.requireVersion(node.version());
         counters.requireWanted();
         counters.keys(content.keys());
         BackupManifest manifest = source.manifest(content);
@@ -158,11 +156,7 @@ final class BackupLoader {
         long untilMicros = ChronoUnit.MICROS.between(Instant.EPOCH, moment);
         Verified base = baseFor(directory, moment);
         StoredBackup source = base.backup();
-        if (source.files().parent() instanceof DirectoryStore(Path backups)) {
-            ChangeWriter.requireVersion(backups, node.version());
-        }
         StoredBackup.Content content = base.content();
-        source.requireVersion(node.version());
         counters.requireWanted();
         counters.keys(content.keys());
         StateRestore restore = StateRestore.of(node);

@@ -31,7 +31,7 @@ final class BackupWriter {
     private final Quorate node;
     private final ClusterExport groups;
     private final JobCounters counters;
-    private final @Nullable RunningArchive archive;
+    private final @Nullable SegmentArchive archive;
 
     /// A complete backup.
     ///
@@ -39,7 +39,7 @@ final class BackupWriter {
     record Written(StoredBackup backup, String sentence) {}
 
     /// @param archive of the changes in the same directory; null for none
-    BackupWriter(Quorate node, JobCounters counters, @Nullable RunningArchive archive) {
+    BackupWriter(Quorate node, JobCounters counters, @Nullable SegmentArchive archive) {
         this.node = node;
         this.counters = counters;
         this.archive = archive;
@@ -52,7 +52,7 @@ final class BackupWriter {
         drafts.deleteAbandoned();
         for (int attempt = 1; ; attempt++) {
             try (BackupDrafts.Draft draft = drafts.begin()) {
-                BackupFiles files = new BackupFiles(draft, parent.keys(), node.version());
+                BackupFiles files = new BackupFiles(draft, parent.keys());
                 List<BackupCatalog.Entry> others = drafts.links() ? parent.all() : List.of();
                 return write(files, !others.isEmpty() && files.reuse(others.getLast().backup()));
             } catch (WholeState.Failed failed) {
@@ -83,10 +83,9 @@ final class BackupWriter {
                         return "";
                     });
             counters.keys(cut.keysRead());
-            StoredBackup published =
-                    files.publish(cut, node.view().cluster(), changes, node.version());
+            StoredBackup published = files.publish(cut, node.view().cluster(), changes);
             if (archive != null) {
-                archive.backedUp(published, changes);
+                archive.backedUp();
             }
             String sentence =
                     "Backup %s has %s, %s: %s."

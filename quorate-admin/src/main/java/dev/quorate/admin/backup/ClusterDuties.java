@@ -1,5 +1,6 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.admin.olddata.ChangeFiles;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.archive.ArchiveDrain;
@@ -9,14 +10,12 @@ import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.archive.BackupDriver;
 import dev.quorate.node.archive.BackupSchedule;
 import dev.quorate.node.objects.TargetAddress;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -27,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Does this node's part of the cluster's archive and schedule of backups: follows their settings
-/// in group 0, and runs what the cluster version needs. Thread-safe.
+/// in group 0, and runs them. Thread-safe.
 final class ClusterDuties implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterDuties.class);
     private static final long LOOK_MILLIS = 1_000;
@@ -37,25 +36,21 @@ final class ClusterDuties implements AutoCloseable {
     private final ArchiveHost host;
     private final BackupDriver backups;
 
-    /// Names the directory of this node's own archive, before cluster version 4.
+    /// A file of cluster versions 2 and 3, in which a node names the directory of its own archive.
     private final Path ownArchive;
 
     private final CountDownLatch closing = new CountDownLatch(1);
 
     // a lock of its own, since changes wait for group 0 and readers must not
     private final Object changing = new Object();
-    private volatile @Nullable RunningArchive archive;
+    private volatile @Nullable SegmentArchive archive;
     private String failure = "";
 
-    ClusterDuties(Quorate node, ArchiveHost host, Path home) throws IOException {
+    ClusterDuties(Quorate node, ArchiveHost host, Path home) {
         this.node = node;
         this.host = host;
         backups = new BackupDriver(host, ArchiveTiming.DEFAULT);
         ownArchive = home.resolve("archive");
-        if (Files.exists(ownArchive)) {
-            TargetAddress own = new TargetAddress(Files.readString(ownArchive).strip(), "");
-            archive = follow(new ArchivePlan(own, ""), /* creates= */ false);
-        }
     }
 
     void start() {
@@ -64,14 +59,13 @@ final class ClusterDuties implements AutoCloseable {
     }
 
     /// The archive that this node writes, or would take over; null for none.
-    @Nullable RunningArchive archive() {
+    @Nullable SegmentArchive archive() {
         return archive;
     }
 
     /// The location of the archive; null if there is none.
     @Nullable TargetAddress archiveTarget() {
-        RunningArchive own = archive;
-        ArchivePlan plan = own != null && own.plan().id().isEmpty() ? own.plan() : plan();
+        ArchivePlan plan = plan();
         return plan == null ? null : plan.target();
     }
 
@@ -106,37 +100,17 @@ final class ClusterDuties implements AutoCloseable {
                 : 0;
     }
 
-    private boolean hasSegments(ArchivePlan plan) {
-        return !plan.id().isEmpty() && ClusterFeature.ARCHIVE_SEGMENTS.isIn(node.version());
-    }
-
-    private RunningArchive follow(ArchivePlan plan, boolean creates) {
-        TargetAddress target = plan.target();
-        return hasSegments(plan)
-                ? new SegmentArchive(node, host, plan, creates)
-                : new ChangeArchive(
-                        node,
-                        Path.of(target.location()),
-                        plan.id(),
-                        creates,
-                        () -> host.backUp(target, Duration.ZERO),
-                        thrown -> host.explain(thrown, target));
-    }
-
     /// Begins the archive, or lets the present one create its directory again.
     ///
     /// @param keep for the archive's own backups; 0 leaves that as it is
     void startArchive(TargetAddress target, int keep) throws IOException {
-        if (keep > 0 && ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())) {
+        if (keep > 0) {
             node.settings().set(ArchiveSettings.KEEP, Integer.toString(keep));
         }
         synchronized (changing) {
-            RunningArchive present = archive;
-            if (ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version()) && plan() == null) {
-                share(target, /* creates= */ true);
-            } else if (present == null && !ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())) {
-                BackupTargets.write(ownArchive, target + "\n");
-                archive = follow(new ArchivePlan(target, ""), /* creates= */ true);
+            SegmentArchive present = archive;
+            if (plan() == null) {
+                share(target);
             } else {
                 followSetting();
                 present = archive;
@@ -144,31 +118,43 @@ final class ClusterDuties implements AutoCloseable {
                     present.create();
                 } else {
                     // under a new id, so that a node with another disk at this path stops writing
-                    share(target, /* creates= */ true);
+                    share(target);
                 }
             }
         }
     }
 
-    private void share(TargetAddress target, boolean creates) throws IOException {
-        ArchivePlan plan = new ArchivePlan(target, UUID.randomUUID().toString());
+    private static ArchivePlan newPlan(TargetAddress target) {
+        return new ArchivePlan(target, UUID.randomUUID().toString());
+    }
+
+    private void share(TargetAddress target) {
+        ArchivePlan plan = newPlan(target);
         node.settings().set(ArchiveSettings.ARCHIVE, plan.setting());
         endArchive();
-        Files.deleteIfExists(ownArchive);
-        if (!creates && Files.isDirectory(ChangePosition.directory(Path.of(target.location())))) {
-            DirectoryClaim.offer(ChangeArchive.claimFile(Path.of(target.location())), plan.id());
+        archive = new SegmentArchive(node, host, plan, /* isStarter= */ true);
+    }
+
+    /// Makes this node's own archive that of the cluster, unless there is one.
+    private void shareOwnArchive() throws IOException {
+        if (plan() == null) {
+            Path backups = Path.of(Files.readString(ownArchive).strip());
+            ArchivePlan plan = newPlan(TargetAddress.of(backups));
+            if (new ChangeFiles(backups).exist()) {
+                host.open(plan.target()).segments().offer(plan.id(), /* creates= */ false);
+            }
+            node.settings().set(ArchiveSettings.ARCHIVE, plan.setting());
         }
-        archive = follow(plan, creates);
+        Files.delete(ownArchive);
     }
 
     /// Ends the archive for good.
-    void stopArchive() throws IOException {
+    void stopArchive() {
         synchronized (changing) {
             boolean isShared = plan() != null;
             if (isShared) {
                 node.settings().set(ArchiveSettings.ARCHIVE, "");
             }
-            Files.deleteIfExists(ownArchive);
             endArchive();
             if (isShared) {
                 host.groups().endRecordings();
@@ -185,7 +171,7 @@ final class ClusterDuties implements AutoCloseable {
     }
 
     private void endArchive() {
-        RunningArchive ending = archive;
+        SegmentArchive ending = archive;
         archive = null;
         if (ending != null) {
             ending.close();
@@ -208,12 +194,8 @@ final class ClusterDuties implements AutoCloseable {
 
     private void look() {
         try {
-            RunningArchive own = archive;
-            if (own != null
-                    && own.plan().id().isEmpty()
-                    && ClusterFeature.CLUSTER_ARCHIVE.isIn(node.version())
-                    && plan() == null) {
-                share(own.plan().target(), /* creates= */ false);
+            if (Files.exists(ownArchive)) {
+                shareOwnArchive();
             }
             followSetting();
             failure = "";
@@ -225,17 +207,16 @@ final class ClusterDuties implements AutoCloseable {
         }
     }
 
-    private void followSetting() throws IOException {
+    private void followSetting() {
         ArchivePlan plan = plan();
-        RunningArchive present = archive;
-        boolean isUpgraded = plan != null && present instanceof ChangeArchive && hasSegments(plan);
-        if (isUpgraded
-                || !(plan == null ? "" : plan.id())
-                        .equals(present == null ? "" : present.plan().id())) {
+        SegmentArchive present = archive;
+        if (!(plan == null ? "" : plan.id()).equals(present == null ? "" : present.plan().id())) {
             boolean hasStopped = plan == null && present != null && present.progress().isOn();
             endArchive();
-            Files.deleteIfExists(ownArchive);
-            archive = plan == null ? null : follow(plan, /* creates= */ false);
+            archive =
+                    plan == null
+                            ? null
+                            : new SegmentArchive(node, host, plan, /* isStarter= */ false);
             if (hasStopped) {
                 host.groups().endRecordings(); // its last round may have begun them again
             }
@@ -243,29 +224,26 @@ final class ClusterDuties implements AutoCloseable {
     }
 
     /// The whole cluster may be stopping. Otherwise the next writer continues without a loss.
-    private static void drainBriefly(RunningArchive own) {
+    private static void drainBriefly(SegmentArchive own) {
         ArchiveDrain.Result result =
                 CompletableFuture.supplyAsync(
-                                () -> Optional.ofNullable(own.drain(LAST_DRAIN)),
+                                () -> own.drain(LAST_DRAIN),
                                 task ->
                                         Thread.ofVirtual()
                                                 .name("quorate-archive-drain")
                                                 .start(task))
                         .completeOnTimeout(
-                                Optional.of(
-                                        new ArchiveDrain.Result(0, "the cluster does not reply")),
+                                new ArchiveDrain.Result(0, "the cluster does not reply"),
                                 LAST_DRAIN.toMillis() + 500,
                                 TimeUnit.MILLISECONDS)
-                        .exceptionally(failure ->
-                                Optional.of(new ArchiveDrain.Result(0, failure.toString())))
-                        .join()
-                        .orElse(null);
-        if (result != null && result.obstacle().isEmpty()) {
+                        .exceptionally(failure -> new ArchiveDrain.Result(0, failure.toString()))
+                        .join();
+        if (result.obstacle().isEmpty()) {
             LOG.info(
                     "The archive in {} has all writes up to {}",
                     own.plan().target(),
                     result.moment());
-        } else if (result != null) {
+        } else {
             LOG.warn(
                     "The writes after {} are not in the archive in {} yet, but on the nodes' disks:"
                             + " {}",
@@ -280,7 +258,7 @@ final class ClusterDuties implements AutoCloseable {
     public void close() {
         closing.countDown();
         backups.close();
-        RunningArchive own = archive;
+        SegmentArchive own = archive;
         if (own != null && own.progress().isOn() && node.closed() == null) {
             drainBriefly(own);
         }

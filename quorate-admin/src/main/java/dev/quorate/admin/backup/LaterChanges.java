@@ -1,5 +1,7 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.admin.olddata.ChangePosition;
+import dev.quorate.admin.olddata.ChangeReader;
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.BackupDescription;

@@ -1,7 +1,9 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.admin.olddata.ChangeFiles;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.Scheduler;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.ArchiveDrain;
 import dev.quorate.node.archive.ArchiveDriver;
@@ -11,7 +13,6 @@ import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.ArchiveStatus;
 import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.archive.SegmentFolder;
-import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ReplicaFollower;
 import dev.quorate.node.coordination.Subscription;
@@ -21,19 +22,29 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One node's part in the archive from cluster version 5 on: it runs an [ArchiveDriver]. An archive
-/// that began at an earlier version continues where its files end.
-final class SegmentArchive implements RunningArchive {
+/// One node's part in the archive: it runs an [ArchiveDriver]. An archive that began at an earlier
+/// version continues where its files end.
+final class SegmentArchive implements AutoCloseable {
+    /// After a start the node compares its clock with others. Until then it may be wrong, and so
+    /// would be the times in the archive.
+    static final Duration CLOCK_COMPARED = Duration.ofSeconds(5);
+
+    /// How long to wait for a replica that has changes.
+    static final Duration REPLICA_WAIT = Duration.ofSeconds(15);
+
+    /// Half of the memory for changes on their way to the archive.
+    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
     private static final Logger LOG = LoggerFactory.getLogger(SegmentArchive.class);
     private static final long ROUND_BYTES = Math.min(16 << 20, BYTES_MAX / 4);
     private static final long CLOSE_SECONDS_MAX = 3;
 
-    private final Quorate node;
     private final ArchiveHost host;
     private final ArchivePlan plan;
     private final ArchiveDriver driver;
@@ -45,7 +56,6 @@ final class SegmentArchive implements RunningArchive {
 
     /// @param isStarter whether this node was asked to begin the archive
     SegmentArchive(Quorate node, ArchiveHost host, ArchivePlan plan, boolean isStarter) {
-        this.node = node;
         this.host = host;
         this.plan = plan;
         driver =
@@ -59,48 +69,44 @@ final class SegmentArchive implements RunningArchive {
         users = node.settings().all().listen((_, _) -> driver.noteUsers());
         driver.start(CLOCK_COMPARED.minus(node.status().uptime()));
         if (!isStarter && plan.target().isPlainDirectory()) {
-            Thread.ofVirtual().name("quorate-archive-upgrade").start(this::awaitEarlierWriter);
+            Thread.ofVirtual().name("quorate-archive-upgrade").start(this::awaitDirectory);
         }
     }
 
-    private void awaitEarlierWriter() {
+    private void awaitDirectory() {
         try {
             while (!isUpgraded() && !closing.await(1, TimeUnit.SECONDS)) {
-                // another node has the claim, or the directory is not here
+                // the directory is not here
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         }
     }
 
+    private ChangeFiles files() {
+        return new ChangeFiles(Path.of(plan.target().location()));
+    }
+
     private boolean isUpgraded() {
-        Path backups = Path.of(plan.target().location());
         try {
-            if (!isHere()) {
-                try (DirectoryClaim claim =
-                        DirectoryClaim.take(ChangeArchive.claimFile(backups), plan.id())) {
-                    if (claim != null) {
-                        continueFiles(backups);
-                    }
-                }
+            if (!isHere() && files().areOf(plan.id())) {
+                continueFiles();
             }
             return isHere();
         } catch (IOException | BackupFailed | WholeState.Failed later) {
-            LOG.debug("The archive in {} is not upgraded yet", backups, later);
+            LOG.debug("The archive in {} is not upgraded yet", plan.target(), later);
             return false;
         }
     }
 
-    /// Writes a first segment that ends where the files of the earlier version end.
-    private void continueFiles(Path backups) throws IOException {
+    /// Writes a first segment that ends where the files of cluster version 4 end. Of several nodes,
+    /// one succeeds.
+    private void continueFiles() throws IOException {
         SegmentFolder segments = host.open(plan.target()).segments();
         String lineage = ArchiveSettings.lineage(host.state().confirmed());
-        ChangeWriter.Resumed files = ChangeArchive.resumed(backups, plan.id(), lineage);
-        if (files != null) {
-            try (ChangeWriter last = files.writer()) {
-                last.recordVersion(node.version());
-            }
-            long micros = files.untilMicros();
+        OptionalLong end = files().endMicros(lineage);
+        if (end.isPresent()) {
+            long micros = end.getAsLong();
             var _ =
                     segments.append(
                             new ArchiveSegment(
@@ -118,35 +124,52 @@ final class SegmentArchive implements RunningArchive {
         segments.offer(plan.id(), /* creates= */ false);
     }
 
-    @Override
-    public ArchivePlan plan() {
+    ArchivePlan plan() {
         return plan;
     }
 
-    @Override
-    public boolean isHere() throws IOException {
+    /// Whether this node has the archive's directory.
+    boolean isHere() throws IOException {
         return host.open(plan.target()).segments().isOffered(plan.id());
     }
 
-    @Override
-    public void create() {
+    /// Creates the directory again, if it does not exist any more.
+    void create() {
         driver.create();
     }
 
-    @Override
-    public String start() throws IOException {
+    /// A position before everything that is written from now on; empty while there is none.
+    String start() throws IOException {
         return host.open(plan.target()).segments().position(plan.id(), host, ArchiveTiming.DEFAULT);
     }
 
-    @Override
-    public void backedUp(StoredBackup complete, String start) {
-        if (!plan.target().isBucket()) {
-            ChangeArchive.deleteUnused(Path.of(plan.target().location()));
+    /// Waits until changes are recorded.
+    ///
+    /// @throws BackupFailed if that lasts too long
+    void awaitStart() throws IOException {
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (start().isEmpty()) {
+            if (System.nanoTime() - endNanos >= 0) {
+                throw new BackupFailed(
+                        "the archive of changes has not begun yet, and will try again: "
+                                + progress().problem());
+            }
+            Scheduler.system().sleep(TimeUnit.MILLISECONDS.toNanos(200));
         }
     }
 
-    @Override
-    public ArchiveProgress progress() {
+    /// A backup is complete, so old files of changes may be unused.
+    void backedUp() {
+        try {
+            if (plan.target().isPlainDirectory()) {
+                files().deleteUnused(host.open(plan.target()));
+            }
+        } catch (IOException | BackupFailed kept) {
+            LOG.warn("Old changes in {} were not deleted: {}", plan.target(), kept.getMessage());
+        }
+    }
+
+    ArchiveProgress progress() {
         ArchiveStatus status = driver.status();
         if (!status.isWriter()) {
             reached = Instant.now();
@@ -164,8 +187,8 @@ final class SegmentArchive implements RunningArchive {
                 status.problem());
     }
 
-    @Override
-    public ArchiveDrain.Result drain(Duration limit) {
+    /// See [ArchiveDrain].
+    ArchiveDrain.Result drain(Duration limit) {
         ArchiveDrain.Result result =
                 new ArchiveDrain(host, plan, ArchiveTiming.DEFAULT).await(limit);
         ArchiveStatus status = driver.status();

@@ -2,8 +2,8 @@
 /// them, and their way into a new cluster.
 ///
 /// Start with [dev.quorate.admin.backup.BackupJobs]; the cut is made by
-/// [dev.quorate.node.WholeState]. The archive is written by `SegmentArchive`, and before cluster
-/// version 5 by `ChangeArchive`; see `docs/adr/0092-archive-segments.md`.
+/// [dev.quorate.node.WholeState]. The archive is written by `SegmentArchive`; see
+/// `docs/adr/0092-archive-segments.md`.
 ///
 /// Together they give point-in-time recovery: base backups, and continuous archiving. The archive
 /// has changed rows, not log entries, so it can be restored into other groups.

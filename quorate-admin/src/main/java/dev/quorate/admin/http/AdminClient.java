@@ -130,7 +130,7 @@ public final class AdminClient implements AutoCloseable {
 
     /// Requests the transfer of a group's leadership.
     ///
-    /// @param endpoint any node; before cluster version 4, the leader
+    /// @param endpoint any node
     /// @param target the new leader; null for the most suitable follower
     /// @throws IOException if the node does not reply, or needs a credential
     public ActionResult transfer(AdminEndpoint endpoint, long group, @Nullable Long target)

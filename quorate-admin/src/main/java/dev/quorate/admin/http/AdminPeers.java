@@ -11,7 +11,6 @@ import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.NodeOperation;
 import dev.quorate.service.Codec;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
@@ -61,11 +60,6 @@ public final class AdminPeers implements AutoCloseable {
         node.queries().replace(execution);
     }
 
-    /// Whether all nodes understand forwarded requests.
-    boolean isAvailable() {
-        return ClusterFeature.QUERIES.isIn(node.version());
-    }
-
     /// Whether a node is a member that is not known to be down.
     boolean isRunning(NodeId id) {
         ClusterView.Node known = node.view().node(id);
@@ -113,13 +107,11 @@ public final class AdminPeers implements AutoCloseable {
         return documents;
     }
 
-    /// The results of those nodes that reply; before cluster version 4, of this one at most.
+    /// The results of those nodes that reply.
     <Q, P> Map<NodeId, P> callEach(List<NodeId> targets, NodeOperation<Q, P> operation, Q request) {
         NodeId self = node.view().self();
         List<NodeId> asked =
-                targets.stream()
-                        .filter(id -> id.equals(self) || (isAvailable() && isRunning(id)))
-                        .toList();
+                targets.stream().filter(id -> id.equals(self) || isRunning(id)).toList();
         try {
             return node.queries().within(BRIEFLY).callEach(asked, operation, request);
         } catch (RejectedException _) {

@@ -49,7 +49,7 @@ public final class ForwardingService implements HttpService {
         }
         if (request.parameter(PARAMETER).isPresent()) {
             toNamedNode(request, response);
-        } else if (peers.isAvailable()) {
+        } else {
             toNeededNode(route, request, response);
         }
     }
@@ -65,11 +65,6 @@ public final class ForwardingService implements HttpService {
             response.problem(
                     HttpResponseStatus.NOT_FOUND,
                     "There is no node %d; `quorate nodes` lists them.".formatted(target.value()));
-        } else if (!peers.isAvailable()) {
-            response.problem(
-                    HttpResponseStatus.CONFLICT,
-                    "Before cluster version 4, node %d answers only at its own admin address."
-                            .formatted(target.value()));
         } else if (!peers.isRunning(target)) {
             response.problem(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,

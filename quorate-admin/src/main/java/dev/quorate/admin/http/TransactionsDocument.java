@@ -10,7 +10,6 @@ import dev.quorate.read.GroupQuery;
 import dev.quorate.transaction.Attempt;
 import dev.quorate.transaction.LockStatusCodec;
 import dev.quorate.transaction.TransactionStatus;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,8 +71,7 @@ public record TransactionsDocument(
         ClusterView view = node.view();
         Map<Long, CompletableFuture<Outcome>> asked = new TreeMap<>();
         for (ClusterView.Group group : view.groups()) {
-            if (ClusterFeature.TRANSACTIONS.isIn(node.version())
-                    && !group.id().equals(GroupId.METADATA)) {
+            if (!group.id().equals(GroupId.METADATA)) {
                 asked.put(
                         group.id().value(),
                         node.group(group.id())

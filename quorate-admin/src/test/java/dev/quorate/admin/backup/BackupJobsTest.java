@@ -23,7 +23,6 @@ import dev.quorate.node.StateRestore;
 import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
@@ -70,8 +69,6 @@ class BackupJobsTest {
         }
         StoredBackup files = stored(backup);
         assertThat(files.verified().keys()).isEqualTo(50);
-        assertThatThrownBy(() -> files.requireVersion(ClusterVersion.V5))
-                .hasMessageContaining("needs cluster version 6");
 
         Path properties = backup.resolve("backup.properties");
         String description = Files.readString(properties);
@@ -181,7 +178,7 @@ class BackupJobsTest {
         Path killed = Files.createDirectory(directory.resolve(".unfinished-1"));
         try (UnfinishedBackup running = UnfinishedBackup.begin(directory)) {
             running.write("backup.properties", Bytes.utf8("format=2\nkeys=0\nlog-time-micros=0\n"));
-            stored(running.path()).requireVersion(ClusterVersion.V3);
+
             assertThat(backupsIn(directory)).isEmpty();
             assertThat(problems(directory))
                     .contains(killed + " is incomplete")

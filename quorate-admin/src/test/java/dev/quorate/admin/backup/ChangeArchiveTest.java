@@ -46,7 +46,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -310,57 +309,6 @@ class ChangeArchiveTest {
     }
 
     @Test
-    void theArchiveTakesNoBackupWhileAnotherNodeWritesOne() throws Exception {
-        Path backups = directory.resolve("backups");
-        AtomicInteger requested = new AtomicInteger();
-        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
-                Quorate node = Quorate.startSingle(directory.resolve("node"), machines)) {
-            node.settings().set(ArchiveSettings.ARCHIVE, backups + "\nid");
-            UnfinishedBackup ofOtherNode = UnfinishedBackup.begin(backups);
-            try (ChangeArchive archive =
-                    new ChangeArchive(
-                            node,
-                            backups,
-                            "id",
-                            /* creates= */ true,
-                            requested::incrementAndGet,
-                            Exception::toString)) {
-                archive.awaitStart();
-                ChangePosition first = archive.position();
-                await("another round").atMost(LIMIT).until(() -> !first.equals(archive.position()));
-                assertThat(requested).hasValue(0);
-
-                ofOtherNode.close();
-                await("the failed backup is replaced")
-                        .atMost(LIMIT)
-                        .until(() -> requested.get() == 1);
-            }
-        }
-    }
-
-    @Test
-    void aNodeThatHasNotSeenTheStopDoesNotTakeTheArchiveOver() throws Exception {
-        Path backups = directory.resolve("backups");
-        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
-                Quorate node = Quorate.startSingle(directory.resolve("node"), machines);
-                ChangeArchive archive =
-                        new ChangeArchive(
-                                node,
-                                backups,
-                                "stopped",
-                                /* creates= */ true,
-                                () -> {},
-                                Exception::toString)) {
-            await("it has decided")
-                    .atMost(LIMIT)
-                    .until(() -> !archive.progress().isOn() || archive.position() != null);
-
-            assertThat(BackupTargets.list(ChangePosition.directory(backups)))
-                    .allMatch(file -> ChangePosition.ofFile(file) == null);
-        }
-    }
-
-    @Test
     void aRestoreHasAllThatWasArchivedUnlessItNamesAnotherPoint() throws Exception {
         Path backups = directory.resolve("backups");
         long number;
@@ -471,46 +419,6 @@ class ChangeArchiveTest {
                         .replaceAll("(?m)^keys=1\n([^$]*)description.*", "keys=2\n$1"));
         assertThat(BackupReport.of(target, new RestorePoint.LastBackup()).problems().toString())
                 .contains("SHA256SUMS is damaged");
-    }
-
-    @Test
-    void theFilesOfClusterVersion4ContinueInSegmentsWithoutAHole() throws Exception {
-        Path backups = Files.createDirectories(directory.resolve("backups"));
-        Instant early;
-        Instant between;
-        try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
-                Quorate node = Quorate.startSingle(directory.resolve("node"), machines)) {
-            node.settings().set("redis.user.app", "early");
-            node.settings().set(ArchiveSettings.ARCHIVE, backups + "\nid");
-            try (ChangeArchive old =
-                    new ChangeArchive(
-                            node,
-                            backups,
-                            "id",
-                            /* creates= */ true,
-                            () -> {},
-                            Exception::toString)) {
-                old.awaitStart();
-                new BackupWriter(node, new JobCounters(), old)
-                        .write(catalog(backups), new DirectoryDrafts(backups));
-                early = set(node, KEY, "early");
-                await("it is archived")
-                        .atMost(LIMIT)
-                        .until(() ->
-                                ArchivedMoments.in(backups).stream()
-                                        .anyMatch(span -> span.to().isAfter(early)));
-                node.settings().set("redis.user.app", "between");
-                String before = old.start();
-                await("another round").atMost(LIMIT).until(() -> !old.start().equals(before));
-            }
-            between = set(node, KEY, "between");
-            try (BackupJobs jobs = new BackupJobs(node, _ -> null, directory)) {
-                awaitRestorable(jobs, Instant.now());
-            }
-        }
-        assertThat(ArchivedMoments.in(backups)).hasSize(1);
-        restored(backups, early, "early", null);
-        restored(backups, between, "between", null);
     }
 
     /// The value of a string's row, which is a number.

@@ -2,6 +2,7 @@ package dev.quorate.admin.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.admin.olddata.ChangeReader;
 import dev.quorate.backup.RowChange;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.BackupDescription;

@@ -50,16 +50,8 @@ public final class GroupsCommand implements Callable<Integer> {
     }
 
     private static int list(AdminOptions options) {
-        // before cluster version 4, only one node knows the load
-        List<GroupsDocument> documents =
-                options.all(
-                        (client, endpoint) -> client.call(endpoint, AdminApi.GROUPS),
-                        new ArrayList<>());
         GroupsDocument document =
-                documents.stream()
-                        .filter(GroupsDocument::hasLoad)
-                        .findFirst()
-                        .orElse(documents.getFirst());
+                options.first((client, endpoint) -> client.call(endpoint, AdminApi.GROUPS));
         options.print(document, table(document));
         return 0;
     }

@@ -44,24 +44,18 @@ public final class RebalanceCommand implements Callable<Integer> {
         return 0;
     }
 
-    /// The plan of the node that knows the load.
     private static PlanDocument plan(AdminOptions options) {
-        List<PlanDocument> plans =
-                options.all(
-                        (client, endpoint) -> client.call(endpoint, AdminApi.PLAN),
-                        new ArrayList<>());
-        for (PlanDocument plan : plans) {
-            if (plan.known()) {
-                return plan;
-            }
+        PlanDocument plan =
+                options.first((client, endpoint) -> client.call(endpoint, AdminApi.PLAN));
+        if (plan.known()) {
+            return plan;
         }
-        Long leader = plans.getFirst().leader();
+        Long leader = plan.leader();
         throw new CommandFailure(
                 leader == null
                         ? "Group 0 has no leader, so no node knows the load. Try again later."
                         : ("The load is not known yet: node %d, the leader of group 0, has it a few"
-                               + " seconds after its election. Before cluster version 4, name that"
-                               + " node in --admin.")
+                                        + " seconds after its election.")
                                 .formatted(leader));
     }
 

@@ -33,7 +33,6 @@ public final class UpgradeCommand {
             description = {
                 "Shows the cluster version in use, those that each node supports, and whether nodes"
                         + " can return to their previous build.",
-                "Before cluster version 4, builds are shown only for the nodes in --admin.",
             })
     static final class ShowStatus implements Callable<Integer> {
         @Mixin private AdminOptions options = new AdminOptions();

@@ -62,19 +62,12 @@ public final class VShardsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<VShardsDocument> documents =
-                options.all(
-                        (client, endpoint) -> client.call(endpoint, AdminApi.VSHARDS),
-                        new ArrayList<>());
         VShardsDocument vshards =
-                documents.stream()
-                        .filter(one -> one.loads() != null)
-                        .findFirst()
-                        .orElse(documents.getFirst());
+                options.first((client, endpoint) -> client.call(endpoint, AdminApi.VSHARDS));
         if (busiest != null && vshards.loads() == null) {
             throw new CommandFailure(
                     "The load is not known yet: the leader of group 0 has it a few seconds after"
-                        + " its election. Before cluster version 4, name that node in --admin.");
+                            + " its election.");
         }
         GroupsDocument groups =
                 options.first((client, endpoint) -> client.call(endpoint, AdminApi.GROUPS));

@@ -34,8 +34,8 @@ final class BatchCommands {
 
     private @Nullable Boolean areOffered;
 
-    /// False if the server is Redis or a cluster before version 5, or refuses this user. The first
-    /// call tries a key of the import, since the user may have no right to others.
+    /// False if the server is Redis, or refuses this user. The first call tries a key of the
+    /// import, since the user may have no right to others.
     boolean areOffered(RetryingClient client, RdbKey key) {
         if (areOffered == null) {
             areOffered =

@@ -19,6 +19,7 @@ import dev.quorate.metadata.RestoreStep;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.VShardMove;
+import dev.quorate.olddata.PastFeature;
 import dev.quorate.types.ClusterFeature;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ final class ClosedRules {
     /// @param isRestoring whether the entry is a part of a restore
     static @Nullable Rejected refusal(
             MetadataDraft draft, MetadataEntry entry, boolean isRestoring) {
-        if (!ClusterFeature.STANDBYS.isIn(draft.version)) {
+        if (!PastFeature.STANDBYS.isIn(draft.version)) {
             return null;
         }
         if (entry instanceof RegistryChange.Put put && put.key().equals(ClosedState.KEY)) {
@@ -141,7 +142,7 @@ final class ClosedRules {
     ///
     /// @return the refusal of the restore's step; null if it is admitted
     static @Nullable Rejected follow(MetadataDraft draft, RestoreState next) {
-        if (!ClusterFeature.STANDBYS.isIn(draft.version)
+        if (!PastFeature.STANDBYS.isIn(draft.version)
                 || next.stage() == RestoreState.Stage.LOADING
                 || !(stateOf(draft) instanceof StandbyState standby)) {
             return null;

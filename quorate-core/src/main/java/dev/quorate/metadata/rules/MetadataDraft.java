@@ -38,7 +38,7 @@ import dev.quorate.metadata.TokenStateMirror;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.metadata.VShardMoves;
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.olddata.PastFeature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -263,9 +263,9 @@ public final class MetadataDraft {
         if (next.refusal() != null) {
             return next.refusal();
         }
-        // older builds cannot read a state with a gap; a restored checkpoint is a change
+        // states below cluster version 4 have no gap; a restored checkpoint is a change
         long gap =
-                isRestoring || !ClusterFeature.CATALOG_GAPS.isIn(version)
+                isRestoring || !PastFeature.CATALOG_GAPS.isIn(version)
                         ? 0
                         : checkpoint.upTo() - catalog.lastChangeUpTo(checkpoint.upTo());
         catalog = next.history().withGap(gap);

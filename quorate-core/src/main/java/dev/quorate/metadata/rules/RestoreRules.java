@@ -7,7 +7,7 @@ import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RestoreStep;
 import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.VShardMoves;
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.olddata.PastFeature;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ public final class RestoreRules {
                 (begins ? new RestoreState(next.name(), draft.index, next.stage()) : next).stored();
         boolean pausesTasks =
                 next.stage() == RestoreState.Stage.LOADING
-                        && ClusterFeature.OUTBOX.isIn(draft.version);
+                        && PastFeature.OUTBOX.isIn(draft.version);
         return draft.apply(
                 pausesTasks
                         ? new MetadataEntry.Batch(List.of(stored, TaskPause.after("a restore")))
@@ -75,7 +75,7 @@ public final class RestoreRules {
     /// The refusal of a move or merge; null if no restore prevents it.
     static @Nullable Rejected moveRefusal(MetadataDraft draft) {
         RestoreState restore =
-                !ClusterFeature.EXCLUSIVE_RESTORES.isIn(draft.version)
+                !PastFeature.EXCLUSIVE_RESTORES.isIn(draft.version)
                         ? null
                         : RestoreState.in(draft.settings);
         return restore == null

@@ -6,6 +6,7 @@ import dev.quorate.metadata.ClientTable;
 import dev.quorate.metadata.MetadataOutcome;
 import dev.quorate.metadata.MetadataOutcome.Rejected;
 import dev.quorate.metadata.TimedHold;
+import dev.quorate.olddata.PastFeature;
 import dev.quorate.types.ClusterFeature;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +39,7 @@ final class TimedLockRules {
     /// The table without as many records of ended locks as a new claim or lock needs the room of
     /// (rule C9). The older half goes at once, so that few requests have to search.
     static ClientTable withRoom(MetadataDraft draft, ClientTable table, String user, int bytes) {
-        if (!ClusterFeature.CLIENT_PROTOCOL_2.isIn(draft.version)
+        if (!PastFeature.ABANDONED_LOCKS.isIn(draft.version)
                 || ClientRules.excess(table, user, bytes) == null) {
             return table;
         }
@@ -102,7 +103,7 @@ final class TimedLockRules {
             boolean abandons =
                     keep.number() == ClientChange.Hold.ABANDON
                             && keep.micros() == 0
-                            && ClusterFeature.CLIENT_PROTOCOL_2.isIn(draft.version);
+                            && PastFeature.ABANDONED_LOCKS.isIn(draft.version);
             return abandons ? abandon(draft, table, keep) : holdEnded();
         }
         if (!own.user().equals(keep.user())) {

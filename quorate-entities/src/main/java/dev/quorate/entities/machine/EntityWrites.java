@@ -53,7 +53,7 @@ final class EntityWrites {
         this.store = store;
         this.place = place;
         this.notes = notes;
-        outbox = new OutboxRows(store, handlers);
+        outbox = new OutboxRows(store);
     }
 
     /// For deliveries and results, or two full outboxes would wait for each other (rule M9).
@@ -289,11 +289,7 @@ final class EntityWrites {
 
     /// @return the entity afterwards
     private EntityHead fire(EntityName name, EntityHead head, long micros) {
-        // a transaction of an older cluster treats timers as its log does
-        boolean retries =
-                place == Place.LEADER
-                        || place == Place.DELIVERY
-                        || (place == Place.COPY && handlers.context().get().hasEffects());
+        boolean retries = place != Place.LOG;
         EntityHead next = head.withTimer(Cell.NEVER);
         WriteHandle handle;
         EntityResult result;

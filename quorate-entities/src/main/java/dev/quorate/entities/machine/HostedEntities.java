@@ -31,7 +31,7 @@ import dev.quorate.query.QueryProvider;
 import dev.quorate.query.ScanOperation;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.VShardId;
@@ -66,7 +66,6 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     private volatile @Nullable Path indexes;
     private @Nullable RowStorage own;
     private boolean isClosed;
-
 
     /// @param store shares its rows; null if the entities have their own
     /// @param opener opens these at their first use, when the node has checked and locked its
@@ -105,7 +104,6 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         node.detached().endings = endings;
         node.detached().threads = Runnable::run;
     }
-
 
     @Override
     public void runIn(HandlerContext next) {
@@ -264,39 +262,26 @@ public final class HostedEntities implements EntityHost, QueryProvider {
             if (store != null) {
                 return store.versionOf(command);
             }
-            ArchiveTick tick = ArchiveTick.in(command);
-            if (tick != null) {
-                return Math.max(tick.version(), ClusterFeature.ENTITIES.since());
-            }
-            return RowWrites.body(command) == null
+            return ArchiveTick.in(command) == null && RowWrites.body(command) == null
                     ? UNKNOWN_VERSION
-                    : ClusterFeature.ENTITIES.since();
+                    : ClusterVersion.OLDEST_SERVED;
         }
         try {
-            int since = versionOf(EntityRequest.decode(command));
-            return since == UNKNOWN_VERSION
-                            || EntityRequest.callerOf(command).equals(EntityRequest.Caller.UNNAMED)
-                    ? since
-                    : ClusterFeature.NAMED_CALLERS.since();
+            return isWrite(EntityRequest.decode(command))
+                    ? ClusterVersion.OLDEST_SERVED
+                    : UNKNOWN_VERSION;
         } catch (MalformedBytes | UnknownCommand _) {
             return UNKNOWN_VERSION;
         }
     }
 
-    private int versionOf(EntityRequest request) {
-        if (request instanceof EntityRequest.Delete delete && !delete.idempotencyKey().isEmpty()) {
-            return ClusterFeature.DELETED_RESULTS.since();
-        }
-        if (request instanceof EntityRequest.Delete || request instanceof EntityRequest.Transact) {
-            return ClusterFeature.ENTITY_EFFECTS.since();
-        }
-        if (request instanceof EntityRequest.Outbox change) {
-            return change.action().feature().since();
-        }
-        boolean isWrite =
-                request instanceof EntityRequest.Call call
-                        && node.reportingTo(() -> UserCode.UNREPORTED).of(call).isWrite();
-        return isWrite ? ClusterFeature.ENTITIES.since() : UNKNOWN_VERSION;
+    private boolean isWrite(EntityRequest request) {
+        return switch (request) {
+            case EntityRequest.Delete _, EntityRequest.Transact _, EntityRequest.Outbox _ -> true;
+            case EntityRequest.Call call ->
+                    node.reportingTo(() -> UserCode.UNREPORTED).of(call).isWrite();
+            default -> false;
+        };
     }
 
     @Override

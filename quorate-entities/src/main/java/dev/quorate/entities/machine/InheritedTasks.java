@@ -51,12 +51,11 @@ final class InheritedTasks {
 
     /// Whether the next attempt of a task must be logged before it runs.
     boolean needsLog(WaitingTask task, TaskProgress progress) {
-        return node.logsAttempts()
-                && switch (progress.phase()) {
-                    case IDLE -> task.ticket().inheritedMicros() != 0;
-                    case BEGUN, ISOLATED, HUNG, HUNG_IN_ISOLATION, PARKED -> true;
-                    case REFUSED, REFUSED_NESTED -> false;
-                };
+        return switch (progress.phase()) {
+            case IDLE -> task.ticket().inheritedMicros() != 0;
+            case BEGUN, ISOLATED, HUNG, HUNG_IN_ISOLATION, PARKED -> true;
+            case REFUSED, REFUSED_NESTED -> false;
+        };
     }
 
     /// Keeps such a task if it needs a probe first.

@@ -10,7 +10,6 @@ import dev.quorate.node.call.EntityHost;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
@@ -45,9 +44,7 @@ final class LeaderBodies implements EntityHost.Leaders {
     @Override
     public boolean leads(SlotSet slots) {
         Cluster running = cluster;
-        ClusterFeature needed =
-                slots.size() == 1 ? ClusterFeature.ENTITY_EFFECTS : ClusterFeature.GROUP_EFFECTS;
-        if (running == null || !needed.isIn(running.version())) {
+        if (running == null) {
             return false;
         }
         ClusterView view = running.view();
@@ -73,7 +70,7 @@ final class LeaderBodies implements EntityHost.Leaders {
         long number = lastNumber.incrementAndGet();
         byNumber.put(number, new Body(asked.declared(), body));
         EntityRequest request = new EntityRequest.Transact(asked.key(), number);
-        Bytes encoded = request.encode(new EntityRequest.Caller(asked.caller()), running.version());
+        Bytes encoded = request.encode(new EntityRequest.Caller(asked.caller()));
         VShardId vshard = KeySlot.vshardOfSlot(request.slot());
         Shards shards = running.shards().withoutRetries();
         // never forwarded, also not after a change of leader: no other node has the body

@@ -66,7 +66,7 @@ final class MessageDelivery {
         this.copy = copy;
         EntityStore store = copy.store();
 
-        rows = new OutboxRows(store, handlers);
+        rows = new OutboxRows(store);
         writes = new OutboxWrites(handlers, store, Handlers.Place.DELIVERY, notes);
     }
 

@@ -321,11 +321,6 @@ final class OutboxOperations implements OutboxHost {
 
     @Override
     public void pauseClass(String name) {
-        if (!port.handlers.context().get().hasTaskScheduling()) {
-            throw new IllegalArgumentException(
-                    "a pause of one class needs cluster version 7: upgrade all nodes, and finalize"
-                            + " the upgrade");
-        }
         requireClass(name);
         commit(TaskPause.ofClass(name));
     }

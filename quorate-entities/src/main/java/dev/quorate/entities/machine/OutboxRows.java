@@ -11,20 +11,13 @@ import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.types.Bytes;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the outboxes in a store. An *item* is a queue of messages, a task, or something that is
 /// delayed or kept aside. No savepoint covers these rows, so each change follows its handler (rule
 /// M1).
-///
-/// @param marksFull whether the cluster version has the marks of full outboxes
-record OutboxRows(EntityStore store, BooleanSupplier marksFull) {
-    OutboxRows(EntityStore store, Handlers handlers) {
-        this(store, () -> handlers.context().get().hasTaskScheduling());
-    }
-
+record OutboxRows(EntityStore store) {
     Usage usage(EntityName owner) {
         return Usage.in(store.head(OutboxLayout.usageOf(owner)));
     }
@@ -45,7 +38,7 @@ record OutboxRows(EntityStore store, BooleanSupplier marksFull) {
             EntityName mark = owner.inOutbox(EntityName.FULL, "");
             if (!next.isAlmostFull()) {
                 put(mark, EntityHead.ABSENT);
-            } else if (items > 0 && marksFull.getAsBoolean() && store.head(mark).isAbsent()) {
+            } else if (items > 0 && store.head(mark).isAbsent()) {
                 put(mark, OutboxLayout.headOf(micros, Bytes.EMPTY));
             }
         }

@@ -30,7 +30,7 @@ final class OutboxWrites {
     OutboxWrites(Handlers handlers, EntityStore store, Handlers.Place place, TimerNotes notes) {
         this.handlers = handlers;
         writes = new EntityWrites(handlers, store, place, notes).withoutOutboxLimit();
-        rows = new OutboxRows(store, handlers);
+        rows = new OutboxRows(store);
     }
 
     /// What the handlers have read and written so far.

@@ -141,7 +141,7 @@ final class Outgoing {
             return id;
         }
         Bytes payload = handlers.tasks().formatOf(sender, type).encodeRequest(task);
-        long keyHash = node.hasTaskScheduling() ? handlers.tasks().keyHashOf(type, task) : 0;
+        long keyHash = handlers.tasks().keyHashOf(type, task);
         OutboxEntry entry =
                 OutboxEntry.ofTask(id, type.getSimpleName(), payload, micros, deletions)
                         .with(OutboxEntry.Order.of(queue, keyHash));
@@ -178,8 +178,7 @@ final class Outgoing {
 
     /// Not a result of the call: the former handler, which others may have run, did not fail (K8).
     private void requireFeature(CallGuard guard) {
-        if (place == Handlers.Place.LOG
-                || (place == Handlers.Place.COPY && !handlers.context().get().hasEffects())) {
+        if (place == Handlers.Place.LOG) {
             handlers.earlySender().set(guard.typeName());
             throw guard.unsupported(
                     "sends a message or starts a task in a call from before cluster version 6."
@@ -194,12 +193,6 @@ final class Outgoing {
         if (items.size() == EntityLimits.OUTBOX_ITEMS) {
             throw guard.tooMuch(
                     "has more than " + EntityLimits.OUTBOX_ITEMS + " messages and tasks");
-        }
-        boolean waits = item.dueMicros() != AT_ONCE || !entry.order().queue().isEmpty();
-        if (waits && !handlers.context().get().hasTaskScheduling()) {
-            obstacle =
-                    "the handler uses a delay or a queue of tasks, which need cluster version 7:"
-                            + " upgrade all nodes, and finalize the upgrade";
         }
         items.put(item.id(), item);
         bytes += entry.bytes();

@@ -81,7 +81,7 @@ final class TaskAttempt implements Task {
                     progress().phase() == TaskProgress.Phase.REFUSED
                             ? Action.REFUSE
                             : Action.REFUSE_NESTED;
-            return () -> orKept(handlers, OutboxChange.ending(action, progress().refusal()));
+            return () -> orKept(OutboxChange.ending(action, progress().refusal()));
         }
         try {
             Write<?> result = definition.handler().run(this, handlers.decode(sender, entry));
@@ -91,7 +91,6 @@ final class TaskAttempt implements Task {
         } catch (RetryLater later) {
             return () ->
                     failure(
-                            handlers,
                             what() + " asks for a retry: " + later.getMessage(),
                             later.delay(),
                             later.time(),
@@ -99,7 +98,7 @@ final class TaskAttempt implements Task {
         } catch (Throwable thrown) {
             return () -> {
                 handlers.code().get().failed(what(), thrown);
-                return failure(handlers, what() + " threw " + UserCode.describe(thrown));
+                return failure(what() + " threw " + UserCode.describe(thrown));
             };
         }
     }
@@ -133,14 +132,12 @@ final class TaskAttempt implements Task {
     }
 
     private OutboxChange refusalOf(Handlers handlers, Refusal refusal) {
-        return orKept(handlers, refusalOf(handlers, sender, refusal));
+        return orKept(refusalOf(handlers, sender, refusal));
     }
 
     static OutboxChange refusalOf(Handlers handlers, EntityName sender, Refusal refusal) {
         Refusal original = refusal instanceof NestedRefusal nested ? nested.ofCall() : refusal;
-        boolean isNested =
-                (refusal instanceof NestedRefusal || refusal.isReplyToCall())
-                        && handlers.context().get().hasTaskScheduling();
+        boolean isNested = refusal instanceof NestedRefusal || refusal.isReplyToCall();
         Bytes encoded =
                 EntityResult.Refused.of(
                                 sender.type(), handlers.type(sender.type()).formats(), original)
@@ -149,7 +146,7 @@ final class TaskAttempt implements Task {
     }
 
     /// If `onRefused` fails, the refusal is stored, and only it is tried again.
-    private OutboxChange orKept(Handlers handlers, OutboxChange refusal) {
+    private OutboxChange orKept(OutboxChange refusal) {
         TaskProgress kept =
                 progress()
                         .refused(
@@ -159,7 +156,6 @@ final class TaskAttempt implements Task {
                                 refusal.content());
         return refusal.orElse(failure ->
                 retry(
-                        handlers,
                         "it has ended with a refusal, which is not applied yet: " + failure,
                         RetryPolicy.DEFAULT.delayAfter(failures()),
                         Instant.EPOCH,
@@ -173,14 +169,13 @@ final class TaskAttempt implements Task {
     }
 
     /// The change after a failure of this attempt, as the class's policy demands.
-    OutboxChange failure(Handlers handlers, String cause) {
-        return failure(handlers, cause, TaskProgress.NONE);
+    OutboxChange failure(String cause) {
+        return failure(cause, TaskProgress.NONE);
     }
 
     /// @param next the record of an attempt that still runs
-    OutboxChange failure(Handlers handlers, String cause, TaskProgress next) {
+    OutboxChange failure(String cause, TaskProgress next) {
         return failure(
-                handlers,
                 cause,
                 definition.handler().retryPolicy().delayAfter(failures()),
                 Instant.EPOCH,
@@ -188,13 +183,12 @@ final class TaskAttempt implements Task {
     }
 
     private OutboxChange failure(
-            Handlers handlers, String cause, Duration delay, Instant notBefore, TaskProgress next) {
+            String cause, Duration delay, Instant notBefore, TaskProgress next) {
         if (failures() < definition.handler().retryPolicy().attempts()) {
-            return retry(handlers, cause, delay, notBefore, next);
+            return retry(cause, delay, notBefore, next);
         }
         Refusal exhausted = new Refusal(new AttemptsExhausted(attempt(), brief(cause)));
         return orKept(
-                handlers,
                 OutboxChange.ofTicket(
                         Action.REFUSE,
                         EntityResult.Refused.of(type(), EntityFormats.STANDARD, exhausted)
@@ -207,16 +201,14 @@ final class TaskAttempt implements Task {
     }
 
     private static OutboxChange retry(
-            Handlers handlers, String cause, Duration delay, Instant notBefore, TaskProgress next) {
-        return handlers.context().get().hasTaskScheduling()
-                ? OutboxChange.ofTicket(
-                        Action.RESCHEDULE,
-                        new Reschedule(
-                                        brief(cause),
-                                        delay.toNanos() / 1_000,
-                                        LogTime.micros(notBefore),
-                                        next)
-                                .encode())
-                : OutboxChange.ofTicket(Action.FAIL, Bytes.utf8(brief(cause)));
+            String cause, Duration delay, Instant notBefore, TaskProgress next) {
+        return OutboxChange.ofTicket(
+                Action.RESCHEDULE,
+                new Reschedule(
+                                brief(cause),
+                                delay.toNanos() / 1_000,
+                                LogTime.micros(notBefore),
+                                next)
+                        .encode());
     }
 }

@@ -116,11 +116,6 @@ final class TaskRunner {
         }
 
         @Override
-        public boolean logsAttempts() {
-            return port.handlers.context().get().hasTaskScheduling();
-        }
-
-        @Override
         public Tasks.@Nullable Definition definitionOf(String name) {
             return port.handlers.tasks().find(name);
         }
@@ -238,7 +233,7 @@ final class TaskRunner {
                     workers.getOrDefault(attempt, new Worker())::interrupt;
             case Store(TaskAttempt attempt, var outcome) -> () -> store(attempt, outcome.get());
             case Fail(TaskAttempt attempt, String cause, TaskProgress next) ->
-                    () -> store(attempt, attempt.failure(port.handlers, cause, next));
+                    () -> store(attempt, attempt.failure(cause, next));
             case Park(Ticket ticket, String cause) ->
                     () -> port.apply(ticket, OutboxChange.parking(cause), _ -> {});
         };
@@ -266,9 +261,7 @@ final class TaskRunner {
         Supplier<OutboxChange> outcome =
                 worker.begin()
                         ? attempt.run(port.handlers)
-                        : () ->
-                                attempt.failure(
-                                        port.handlers, "it was interrupted before it began");
+                        : () -> attempt.failure("it was interrupted before it began");
         worker.end();
         synchronized (this) {
             workers.remove(attempt);

@@ -352,9 +352,7 @@ final class TaskScheduler {
     }
 
     private void releaseHung(TaskAttempt attempt) {
-        if (node.logsAttempts()) {
-            store(attempt, OutboxChange.releasing(asHung(attempt)));
-        }
+        store(attempt, OutboxChange.releasing(asHung(attempt)));
     }
 
     private void store(TaskAttempt attempt, OutboxChange change) {

@@ -24,9 +24,6 @@ final class TaskStep {
 
         List<NodeId> replicasOf(GroupId group);
 
-        /// Whether the cluster version allows logged attempts.
-        boolean logsAttempts();
-
         /// Null if this node has no handler for the class.
         Tasks.@Nullable Definition definitionOf(String name);
 

@@ -44,8 +44,7 @@ class MessageDispatcherTest {
     private final EntityMachine machine =
             Entities.of(Entity.of("box", 0L)).inMemory().open(new GroupId(1));
     private final OutboxRows rows =
-            new OutboxRows(
-                    new KeyspaceStore(machine.keyspace(), (_, _) -> 0, _ -> null), () -> true);
+            new OutboxRows(new KeyspaceStore(machine.keyspace(), (_, _) -> 0, _ -> null));
 
     private List<Effect> step(Input input) {
         return dispatcher.step(input, 0);

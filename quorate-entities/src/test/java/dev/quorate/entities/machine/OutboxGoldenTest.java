@@ -32,7 +32,7 @@ class OutboxGoldenTest {
                         new UsedSlots(owner.slot(), 0),
                         MICROS,
                         null);
-        OutboxRows rows = new OutboxRows(draft, () -> true);
+        OutboxRows rows = new OutboxRows(draft);
         OutboxEntry message =
                 OutboxEntry.ofMessage(
                         new EntityRequest.Call("stock", "é", "Reserve", 2, JSON, null),

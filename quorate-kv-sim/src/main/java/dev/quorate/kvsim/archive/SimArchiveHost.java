@@ -195,8 +195,7 @@ final class SimArchiveHost implements StandbyHost {
         drafts.deleteAbandoned();
         StoredBackup backup;
         try (BackupDrafts.Draft draft = drafts.begin()) {
-            int version = process.node.version();
-            BackupFiles files = new BackupFiles(draft, run.keys, version);
+            BackupFiles files = new BackupFiles(draft, run.keys);
             String position = catalog.segments().position(archiveId, this, run.timing);
             try (ClusterExport.Cut cut = SimArchive.export(process).cut()) {
                 if (isOfClone) {
@@ -210,7 +209,7 @@ final class SimArchiveHost implements StandbyHost {
                 if (bank.cluster.hasEdition(4)) {
                     files.write(SavedUsers.of(state().confirmed().settings()));
                 }
-                backup = files.publish(cut, bank.cluster.id(), position, version);
+                backup = files.publish(cut, bank.cluster.id(), position);
             }
         }
         if (isOfClone) {

@@ -7,7 +7,6 @@ import dev.quorate.changes.FeedPage;
 import dev.quorate.changes.FeedTransaction;
 import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.node.changes.ArchiveFeed;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
 import java.time.Duration;
@@ -93,11 +92,8 @@ final class SimFeedReader {
         }
         if (transaction.isSnapshot()) {
             // older backups do not say which changes they contain
-            boolean isExact = bank.cluster.firstBuild() >= ClusterFeature.ARCHIVE_HISTORIES.since();
-            repeatedUntil =
-                    isExact
-                            ? repeatedUntil
-                            : Collections.max(List.of(repeatedUntil, transaction.time()));
+
+            repeatedUntil = repeatedUntil;
             return;
         }
         if (!transaction.time().isAfter(last)) {
@@ -130,7 +126,7 @@ final class SimFeedReader {
     void requireRefusalWithoutSegments(
             SimBucket bucket, StoreProcess process, Function<SimBucket, ArchiveFeed> feedOf) {
         String reached = position;
-        // positions of earlier cluster versions, and those within a backup, have nothing to check
+        // positions within a backup have nothing to check
         if (!reached.matches("\\d+\\..*")) {
             return;
         }

@@ -29,7 +29,6 @@ import dev.quorate.sim.StoredMachine;
 import dev.quorate.storage.Journal;
 import dev.quorate.storage.JournalReader;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -277,7 +276,7 @@ public final class Disaster implements Survivors {
     /// Tasks wait (rule M13), and stored positions are invalid if a group may lack entries.
     private void requireMarked(RecoveryDecision decision, String earlierLineage) {
         MetadataView view = Objects.requireNonNull(cluster.view());
-        if (ClusterFeature.OUTBOX.isIn(view.version()) && TaskPause.causeIn(view).isEmpty()) {
+        if (TaskPause.causeIn(view).isEmpty()) {
             throw cluster.unsafe("after the recovery tasks run without an operator");
         }
         if (!decision.plan().findings().stream().allMatch(GroupFinding::isComplete)

@@ -21,7 +21,6 @@ import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,32 +60,25 @@ public final class EntityClients {
     /// Whether a recovery runs the handlers on scratch copies.
     boolean isReplaying;
 
-    private final boolean hasEffects;
-
     // runs on leaders, of which some count: by key, and by reply or time
     private final Map<Map.Entry<String, Seen>, Run> evaluatedWrites = new HashMap<>();
     private final Map<Map.Entry<String, Long>, Long> evaluatedTimers = new HashMap<>();
 
-    /// @param build of all nodes
-    public EntityClients(SimCluster cluster, int build) {
-        hasEffects = ClusterFeature.ENTITY_EFFECTS.isIn(build);
+    public EntityClients(SimCluster cluster) {
         this.cluster = cluster;
         random = cluster.random();
         KEYS.forEach(key -> histories.put(key, new EntityHistory(cluster, key)));
-        histories.values().forEach(history -> history.dropsTimers = !hasEffects);
         // bodies have threads of their own, and may be discarded
         Thread replicas = Thread.currentThread();
         type =
                 ScriptedEntity.type(this::execute)
                         .onTimer(entity -> {
                             long micros = LogTime.micros(entity.time());
-                            if (replicas.equals(Thread.currentThread()) && hasEffects) {
+                            if (replicas.equals(Thread.currentThread())) {
                                 evaluatedTimers.put(
                                         Map.entry(entity.key(), micros), entity.get().due());
-                            } else if (replicas.equals(Thread.currentThread()) && !isReplaying) {
-                                history(entity.key()).fired(entity.get().due(), micros);
                             }
-                            ScriptedEntity.fire(entity, !hasEffects);
+                            ScriptedEntity.fire(entity);
                         });
     }
 
@@ -118,11 +110,7 @@ public final class EntityClients {
 
     private Seen execute(EntityHandle<ScriptedEntity.Value> entity, Run run) {
         Seen seen = ScriptedEntity.run(entity, run);
-        if (hasEffects) {
-            evaluatedWrites.put(Map.entry(entity.key(), seen), run);
-        } else if (isReplaying) {
-            history(entity.key()).replayed(run, seen);
-        }
+        evaluatedWrites.put(Map.entry(entity.key(), seen), run);
         return seen;
     }
 

@@ -38,9 +38,6 @@ final class EntityHistory {
 
     private record Observed(Seen seen, long acknowledgedMicros) {}
 
-    /// Whether timers that throw are dropped. Otherwise none throws.
-    boolean dropsTimers;
-
     EntityHistory(SimCluster cluster, String key) {
         this.cluster = cluster;
         this.key = key;
@@ -136,7 +133,7 @@ final class EntityHistory {
     private boolean explains(NavigableMap<Long, Executed> kept) {
         return Stream.concat(kept.values().stream(), refusals.stream())
                 .allMatch(one -> {
-                    EntityModel model = new EntityModel(dropsTimers);
+                    EntityModel model = new EntityModel();
                     kept.headMap(one.seen().micros())
                             .forEach((time, earlier) -> model.apply(earlier.run().steps(), time));
                     return one.seen().equals(model.apply(one.run().steps(), one.seen().micros()));
@@ -145,7 +142,7 @@ final class EntityHistory {
 
     /// The model after the writes up to a time.
     EntityModel until(long micros) {
-        EntityModel model = new EntityModel(dropsTimers);
+        EntityModel model = new EntityModel();
         writes.headMap(micros, true)
                 .forEach((time, write) ->
                         requireEqual(write, model.apply(write.run().steps(), time)));
@@ -185,7 +182,7 @@ final class EntityHistory {
     /// The events that a watch from the start gets: the reply of each write, and `timer`.
     List<Object> events() {
         List<Object> events = new ArrayList<>();
-        EntityModel model = new EntityModel(dropsTimers);
+        EntityModel model = new EntityModel();
         LongConsumer timer =
                 micros -> {
                     int before = model.timerEvents;

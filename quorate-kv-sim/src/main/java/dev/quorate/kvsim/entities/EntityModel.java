@@ -27,20 +27,11 @@ final class EntityModel {
     /// The timers that have fired without an exception.
     int timerEvents;
 
-    private final boolean dropsTimers;
-
-    /// @param dropsTimers whether a third of the timers throw
-    EntityModel(boolean dropsTimers) {
-        this.dropsTimers = dropsTimers;
-    }
-
     /// Fires the timer, if it is due.
     EntityModel at(long micros) {
         if (timer != 0 && timer <= micros) {
-            if (timer % 3 != 2 || !dropsTimers) {
-                lists.getFirst().put(timer % 8, fired++);
-                timerEvents++;
-            }
+            lists.getFirst().put(timer % 8, fired++);
+            timerEvents++;
             if (timer % 3 == 1) {
                 lists.getLast().clear();
             }

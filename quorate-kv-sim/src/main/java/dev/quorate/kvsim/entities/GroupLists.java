@@ -133,12 +133,12 @@ public final class GroupLists {
         return before;
     }
 
-    /// Some runs begin at cluster version 6, and others end with a restore.
+    /// Some runs begin at cluster version 7, and others end with a restore.
     public Map<String, Integer> play() {
         SimCluster cluster = program.cluster;
         int variant = program.random.nextInt(4);
         try {
-            program.build = variant == 0 ? ClusterVersion.V6 : ClusterVersion.LATEST;
+            program.build = variant == 0 ? ClusterVersion.OLDEST_SERVED : ClusterVersion.LATEST;
             program.effectsOfSlots = _ -> program.count("effects of several slots");
             program.start(
                     StoreScenario.STORE_CALM

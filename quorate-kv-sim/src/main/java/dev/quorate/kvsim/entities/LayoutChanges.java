@@ -14,7 +14,6 @@ import dev.quorate.placement.Layout;
 import dev.quorate.placement.Rebalancer;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimConfig;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -41,7 +40,7 @@ public final class LayoutChanges {
 
     private LayoutChanges(SimCluster cluster) {
         this.cluster = cluster;
-        clients = new EntityClients(cluster, ClusterVersion.LATEST);
+        clients = new EntityClients(cluster);
         Entities entities = Entities.of(clients.type, COUNTER);
         program = new SimEntities(cluster, entities, entities);
         program.effects = clients::applied;

@@ -55,7 +55,7 @@ public final class RandomEntity {
     private final Prng random;
     private final Runnable detach;
 
-    /// Whether handlers may be random at all, which the log of an older cluster does not allow.
+    /// Whether handlers may be random at all.
     public boolean isRandom;
 
     /// Whether they may fail and take long.

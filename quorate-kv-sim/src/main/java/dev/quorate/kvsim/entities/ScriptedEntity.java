@@ -149,17 +149,12 @@ public final class ScriptedEntity {
     }
 
     /// A third of the timers clear a collection.
-    ///
-    /// @param mayThrow whether another third throw after their writes. With effects these would be
-    ///   retried, which [RandomEntity] covers
-    static void fire(EntityHandle<Value> entity, boolean mayThrow) {
+    static void fire(EntityHandle<Value> entity) {
         Value old = entity.get();
         entity.set(new Value(old.balance(), old.fired() + 1, old.due(), old.tags()));
         entity.put(LISTS.getFirst(), old.due() % 8, old.fired());
         if (old.due() % 3 == 1) {
             entity.clear(LISTS.getLast());
-        } else if (old.due() % 3 == 2 && mayThrow) {
-            throw new IllegalStateException("as scripted");
         }
     }
 

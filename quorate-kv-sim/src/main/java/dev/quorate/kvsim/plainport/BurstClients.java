@@ -3,7 +3,6 @@ package dev.quorate.kvsim.plainport;
 import dev.quorate.kvsim.cluster.SimProgram;
 import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.kvsim.redis.RespChannel;
-import dev.quorate.types.ClusterVersion;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -43,7 +42,7 @@ final class BurstClients {
     /// Subscribes, or publishes a burst.
     void act() {
         StoreProcess any = program.anyProcess();
-        if (any == null || any.node.version() < ClusterVersion.V4) {
+        if (any == null) {
             return;
         }
         if (loud == null) {

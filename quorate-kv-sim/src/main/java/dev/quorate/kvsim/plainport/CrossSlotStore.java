@@ -26,7 +26,6 @@ import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Limits;
 import dev.quorate.types.NodeId;
@@ -168,7 +167,7 @@ public final class CrossSlotStore extends SimProgram {
 
         void send(List<RedisCall> calls) {
             StoreProcess any = process == null ? anyProcess() : null;
-            if (any != null && any.node.version() >= ClusterVersion.V4) {
+            if (any != null) {
                 process = any;
                 channel = connect(any);
                 channel.select(database);

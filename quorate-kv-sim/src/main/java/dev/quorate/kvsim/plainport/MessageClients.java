@@ -5,7 +5,6 @@ import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.kvsim.redis.CrossSlotMix;
 import dev.quorate.kvsim.redis.RedisCall;
 import dev.quorate.kvsim.redis.RespChannel;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -56,9 +55,7 @@ final class MessageClients {
 
     private @Nullable Peer open() {
         StoreProcess any = program.anyProcess();
-        return any == null || any.node.version() < ClusterVersion.V4
-                ? null
-                : new Peer(any, connect.apply(any));
+        return any == null ? null : new Peer(any, connect.apply(any));
     }
 
     /// Subscribes, or publishes some numbers.

@@ -5,7 +5,6 @@ import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.kvsim.redis.CrossSlotMix;
 import dev.quorate.kvsim.redis.RedisModel;
 import dev.quorate.kvsim.redis.RespChannel;
-import dev.quorate.types.ClusterVersion;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +26,7 @@ final class PlainPipelines {
 
     void act() {
         StoreProcess any = program.anyProcess();
-        while (any != null && any.node.version() >= ClusterVersion.V4 && expected.size() < 3) {
+        while (any != null && expected.size() < 3) {
             expected.put(connect.apply(any), new ArrayDeque<>());
         }
         if (inFlight() == 0) {

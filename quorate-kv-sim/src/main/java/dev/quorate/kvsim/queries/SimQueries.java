@@ -15,7 +15,6 @@ import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.transaction.TransactionEntry;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.NodeId;
@@ -134,9 +133,6 @@ public final class SimQueries extends SimProgram {
         if (effect instanceof NodeEffect.Query query
                 && query.query() instanceof ViewRequest.LastChange) {
             count("validation");
-            if (!ClusterFeature.VALIDATED_CUTS.isIn(cluster.highestVersion())) {
-                violations.add("a view was validated before cluster version 5");
-            }
         }
         super.effect(node, effect);
     }

@@ -2,7 +2,6 @@ package dev.quorate.kvsim.redis;
 
 import dev.quorate.sim.Prng;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
@@ -50,7 +49,6 @@ public final class CommandMix {
                             "xadd @x maxlen 4 N f V;xadd @x maxlen 9 N f V;del @x",
                             "xrange @x - +;xlen @x"));
 
-    /// They need cluster version 4.
     private static final Family HYPERLOGLOGS =
             new Family(
                     "pfadd @p I;pfadd @p I I;pfmerge @q @p;pexpire @p T;del @q",
@@ -91,12 +89,9 @@ public final class CommandMix {
     private final List<String> whole = new ArrayList<>(WHOLE);
     private long lastNumber = 100;
 
-    /// @param firstVersion the cluster version at the start
-    public CommandMix(Prng random, int firstVersion) {
+    public CommandMix(Prng random) {
         this.random = random;
-        if (firstVersion >= ClusterVersion.V4) {
-            families.add(HYPERLOGLOGS);
-        }
+        families.add(HYPERLOGLOGS);
         // one type dominates, so that its commands meet each other
         families.addAll(Collections.nCopies(random.pick(List.of(0, 5, 30)), random.pick(families)));
     }

@@ -1,6 +1,5 @@
 package dev.quorate.kvsim.redis;
 
-import dev.quorate.types.ClusterVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -57,16 +56,9 @@ public final class RedisModel {
 
     private final Map<String, Value> keys;
     private final long nowMicros;
-    private final boolean hasRedisOrders;
 
     /// @param keys changed by writes; expired keys remain in it, and are ignored
     public RedisModel(Map<String, Value> keys, long nowMicros) {
-        this(keys, nowMicros, ClusterVersion.LATEST);
-    }
-
-    /// Creates the model for a log entry of a cluster version.
-    public RedisModel(Map<String, Value> keys, long nowMicros, int version) {
-        this.hasRedisOrders = version >= ClusterVersion.V5;
         this.keys = keys;
         this.nowMicros = nowMicros;
     }
@@ -158,7 +150,6 @@ public final class RedisModel {
         List<String> before = old == null ? List.of() : old.items();
         List<String> items = new ArrayList<>(before);
         if (name.equals("smembers")
-                && hasRedisOrders
                 && items.size() <= 512
                 && items.stream().allMatch(item -> item.matches("[0-9]+"))) {
             items.sort(Comparator.comparingLong(Long::parseLong));
@@ -166,8 +157,7 @@ public final class RedisModel {
         }
         String reply = onItems(name, items, arguments);
         boolean isInOrder =
-                items.size() <= 128
-                        && (old == null ? hasRedisOrders && name.equals("hset") : old.isInOrder());
+                items.size() <= 128 && (old == null ? name.equals("hset") : old.isInOrder());
         if (name.equals("hset") && !isInOrder) {
             Collections.sort(items);
         }

@@ -7,7 +7,6 @@ import dev.quorate.kvsim.redis.RedisCall;
 import dev.quorate.kvsim.redis.RedisModel;
 import dev.quorate.kvsim.redis.RespChannel;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +81,7 @@ public final class ScriptClients {
     /// Sends a request, unless one is in flight.
     public void act() {
         StoreProcess process = request == null ? program.anyProcess() : null;
-        if (process == null || process.node.version() < ClusterVersion.V4) {
+        if (process == null) {
             return;
         }
         isRestored = false;

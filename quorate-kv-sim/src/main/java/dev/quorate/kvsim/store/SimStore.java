@@ -44,15 +44,15 @@ public final class SimStore extends SimProgram {
     /// Whether the run has no faults.
     public boolean isCalm;
 
-    /// Null where an old cluster version or a recovery may take other steps.
+    /// Null where a recovery may take other steps.
     public @Nullable MoveChecks moveChecks;
 
     private final List<PipelineClient> clients = new ArrayList<>(List.of(admin));
 
-    public SimStore(SimCluster cluster, int firstVersion) {
+    public SimStore(SimCluster cluster) {
         super(cluster);
-        oracle = new StoreOracle(cluster, firstVersion);
-        commands = new CommandMix(random, firstVersion);
+        oracle = new StoreOracle(cluster);
+        commands = new CommandMix(random);
         sizes =
                 new StoreMachine.Sizes(
                         random.pick(List.of(3_000, 6_000, 12_000, 200_000)),

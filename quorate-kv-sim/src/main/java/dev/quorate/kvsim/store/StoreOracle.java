@@ -20,7 +20,6 @@ import dev.quorate.shard.ShardRow;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.transaction.LockRows;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.HashMap;
@@ -97,7 +96,6 @@ final class StoreOracle implements StoreMachine.Observer {
     final Map<VShardId, Long> restored = new HashMap<>();
 
     private final SimCluster cluster;
-    private final int firstVersion;
     private final List<ShardHistory> histories =
             Stream.generate(ShardHistory::new).limit(CommandMix.VSHARDS.size()).toList();
     private final Map<Position, List<Object>> applied = new HashMap<>();
@@ -114,10 +112,8 @@ final class StoreOracle implements StoreMachine.Observer {
     private int openClears;
     private int clears;
 
-    /// @param firstVersion the cluster version at the start
-    StoreOracle(SimCluster cluster, int firstVersion) {
+    StoreOracle(SimCluster cluster) {
         this.cluster = cluster;
-        this.firstVersion = firstVersion;
     }
 
     ShardHistory history(VShardId vshard) {
@@ -255,7 +251,6 @@ final class StoreOracle implements StoreMachine.Observer {
 
     private void written(GroupId group, KvWrite write, StateMachine.Command entry) {
         long stampMicros = entry.stampMicros();
-        int version = WriteCodec.semanticsOf(entry.command());
 
         // a deposed leader that survives has entries that the lost replicas had replaced
         Sent sent = open.getOrDefault(write, isRecovering ? everSent.get(write) : null);
@@ -267,7 +262,7 @@ final class StoreOracle implements StoreMachine.Observer {
                             stampMicros,
                             keys ->
                                     sent.expected =
-                                            new RedisModel(keys, stampMicros, version)
+                                            new RedisModel(keys, stampMicros)
                                                     .execute(sent.call.commands())));
             sent.version = history(sent.call.vshard()).version();
             if (mayRunAgain(sent)) {
@@ -418,8 +413,7 @@ final class StoreOracle implements StoreMachine.Observer {
             most += states.stream().mapToInt(state -> state.keys().size()).max().orElseThrow();
         }
         int count = reply.startsWith(":") ? Integer.parseInt(reply.substring(1)) : -1;
-        // before version 4 both copies of a moving vShard count
-        if (firstVersion >= ClusterVersion.V4 && (count < least || count > most)) {
+        if (count < least || count > most) {
             throw cluster.unsafe(
                     "DBSIZE replies %s for %d to %d keys".formatted(reply, least, most));
         }

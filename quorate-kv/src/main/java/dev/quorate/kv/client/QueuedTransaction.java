@@ -19,7 +19,6 @@ import dev.quorate.listener.request.RefusedException;
 import dev.quorate.listener.request.RequestSize;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,7 +34,8 @@ import java.util.stream.IntStream;
 /// one slot it is one log entry; others need [ShardRoute#spansSlots]. Changed by the client's event
 /// loop only, which waits for the answer to `WATCH`.
 public final class QueuedTransaction implements TransactionQueue {
-    /// Largest size of the arguments of a transaction before cluster version 4.
+    /// Largest size of the arguments of a transaction on a node that runs no transactions across
+    /// groups.
     private static final long SHORT_BYTES_MAX = 1 << 20;
 
     /// Memory of a queued argument beside its bytes.
@@ -304,8 +304,7 @@ public final class QueuedTransaction implements TransactionQueue {
                 known.put(i, refused.reply());
             }
         }
-        if (allowed.isEmpty()
-                && (seen.isEmpty() || !ClusterFeature.KEY_VERSIONS.isIn(route.version()))) {
+        if (allowed.isEmpty() && seen.isEmpty()) {
             return new Plan.Answer(withKnown(Reply.list(), known));
         }
         Step all = new Step.Change(new KvWrite.Transaction(seen, allowed));
@@ -313,8 +312,7 @@ public final class QueuedTransaction implements TransactionQueue {
                 spansSlots ? ShardPlan.overAnySlots(target, all) : ShardPlan.of(target, all);
         return known.isEmpty()
                 ? write
-                : new ShardPlan.Split(
-                        List.of(write), replies -> withKnown(replies.getFirst(), known));
+                : new ShardPlan.Mapped(write, reply -> withKnown(reply, known));
     }
 
     private static Reply noLongerAllowed(RefusedException refused) throws RefusedException {

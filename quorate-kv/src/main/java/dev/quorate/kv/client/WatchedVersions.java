@@ -7,7 +7,6 @@ import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -85,11 +84,7 @@ final class WatchedVersions {
     }
 
     private static CompletableFuture<Reply> versions(int slot, List<Bytes> own, ShardRoute route) {
-        KvQuery query =
-                !ClusterFeature.KEY_VERSIONS.isIn(route.version())
-                        ? new KvQuery.Fingerprint(own)
-                        : new KvQuery.Versions(own);
-        return route.read(slot, query, /* allowReplica= */ false)
+        return route.read(slot, new KvQuery.Versions(own), /* allowReplica= */ false)
                 .thenCompose(reply ->
                         reply instanceof Reply.Nil
                                 ? route.write(slot, new KvWrite.KeepVersions(own))
@@ -98,7 +93,6 @@ final class WatchedVersions {
 
     private synchronized Reply received(List<Bytes> own, Reply reply) {
         switch (reply) {
-            case Reply.Bulk(Bytes fingerprint) -> seen.add(new Watched(own, fingerprint));
             case Reply.Sequence(List<Reply> versions) -> {
                 for (int i = 0; i < own.size(); i++) {
                     seen.add(

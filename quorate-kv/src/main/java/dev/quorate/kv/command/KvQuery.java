@@ -39,8 +39,7 @@ public sealed interface KvQuery {
     /// Number of keys in the group, including expired ones that were not removed yet.
     record Size() implements KvQuery {}
 
-    /// Like [Size], for those of the vShards that the group owns; from cluster version 4 on.
-    /// Answered by [DatabaseSizes].
+    /// Like [Size], for those of the vShards that the group owns. Answered by [DatabaseSizes].
     ///
     /// @param isAll whether they include all that the group has owned since the founding, so that
     ///   only the keys of vShards that have moved need to be visited
@@ -72,8 +71,7 @@ public sealed interface KvQuery {
     /// A command that the group parses itself. Those that wait are answered when they need not.
     record Call(DataCall call) implements KvQuery {}
 
-    /// A hash value of the state of some keys, which changes with them. For RESTORE, and for WATCH
-    /// before cluster version 4.
+    /// A hash value of the state of some keys, which changes with them. For RESTORE.
     record Fingerprint(List<Bytes> keys) implements KvQuery {
         public Fingerprint {
             keys = List.copyOf(keys);
@@ -133,7 +131,7 @@ public sealed interface KvQuery {
     record Random(VShardSet vshards, long seed, Database database) implements KvQuery {}
 
     /// The next changes of a key, also those from before a move; answered by a
-    /// [dev.quorate.service.WatchReply]. Needs cluster version 4.
+    /// [dev.quorate.service.WatchReply].
     record Follow(Bytes key, WatchRequest request) implements KvQuery {}
 
     /// What has changed after a log index; answered by a [dev.quorate.service.ChangeReport], not by
@@ -145,15 +143,14 @@ public sealed interface KvQuery {
     /// The messages after a log index, answered as [Changes] with the channels as keys.
     ///
     /// @param namesLost whether the report may have a [PublishedMessage#placeholder] for each
-    ///   channel whose messages are gone; needs cluster version 4
+    ///   channel whose messages are gone
     record Messages(long after, boolean namesLost) implements KvQuery {
         public Messages(long after) {
             this(after, /* namesLost= */ false);
         }
     }
 
-    /// The log index of the last message in the group of a slot, once the slot is not locked; from
-    /// cluster version 4 on.
+    /// The log index of the last message in the group of a slot, once the slot is not locked.
     record LastMessage(int slot) implements KvQuery {}
 
     /// The events of keys after a log index, answered as [Changes]. The content is the names of the

@@ -148,8 +148,8 @@ public sealed interface KvWrite {
         }
     }
 
-    /// WATCH, from cluster version 4 on: the group keeps the versions of these keys for a while.
-    /// The reply is that to [KvQuery.Versions].
+    /// WATCH: the group keeps the versions of these keys for a while. The reply is that to
+    /// [KvQuery.Versions].
     record KeepVersions(List<Bytes> keys) implements KvWrite {
         public KeepVersions {
             keys = List.copyOf(keys);
@@ -174,9 +174,9 @@ public sealed interface KvWrite {
         record Ask(KvQuery query) implements Step {}
     }
 
-    /// Pipelined writes of one connection to one slot, from cluster version 4 on. They are executed
-    /// in order, each with the result that it would have alone, until the limits of an entry are
-    /// near. The reply has the encoded reply of each executed write, at least one.
+    /// Pipelined writes of one connection to one slot. They are executed in order, each with the
+    /// result that it would have alone, until the limits of an entry are near. The reply has the
+    /// encoded reply of each executed write, at least one.
     record Batch(List<KvWrite> writes) implements KvWrite {
         public Batch {
             writes = List.copyOf(writes);

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class QueryCodec {
     private static final int VERSION = 1;
 
-    /// In place of the version, from cluster version 4 on: a reply that is not small is refused.
+    /// In place of the version: a reply that is not small is refused.
     private static final int SMALL = 2;
 
-    /// In place of the version, from cluster version 5 on: the query has a [ReplyLimit].
+    /// In place of the version: the query has a [ReplyLimit].
     private static final int LIMITED = 3;
 
     private static final int GET = 1;

@@ -121,7 +121,7 @@ public record ScriptCall(
         return database != 0 || mode != ScriptMode.TEXT || !digest.isEmpty();
     }
 
-    /// Whether the permissions have selectors, which older builds do not support.
+    /// Whether the permissions have selectors, which have their own opcode.
     boolean hasSelectors() {
         return permissions.toUtf8().contains(" (");
     }

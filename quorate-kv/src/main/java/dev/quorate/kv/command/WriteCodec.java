@@ -14,10 +14,10 @@ import dev.quorate.kv.command.KvWrite.SetMany;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.KvWrite.Watched;
 import dev.quorate.listener.resp.ReplyLimit;
+import dev.quorate.olddata.PastFeature;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
 import java.util.ArrayList;
@@ -77,19 +77,16 @@ public final class WriteCodec {
 
     private WriteCodec() {}
 
-    /// Encodes a write with the semantics of cluster versions 1 to 3.
+    /// Encodes a write without a cluster version, as a step of another write has it. As an entry,
+    /// it has the semantics of versions 1 to 3.
     public static Bytes encode(KvWrite write) {
-        return encode(write, ClusterVersion.V3);
+        return encode(write, new BytesWriter().u8(VERSION));
     }
 
     /// Encodes a write with the semantics of a cluster version.
     public static Bytes encode(KvWrite write, int clusterVersion) {
         BytesWriter out = new BytesWriter();
-        return encode(
-                write,
-                !ClusterFeature.VERSIONED_COMMANDS.isIn(clusterVersion)
-                        ? out.u8(VERSION)
-                        : out.u8(VERSIONED).u8(clusterVersion));
+        return encode(write, out.u8(VERSIONED).u8(clusterVersion));
     }
 
     /// Encodes a write with a limit, which applies to each write of a batch.
@@ -225,8 +222,8 @@ public final class WriteCodec {
     }
 
     private static boolean isKnown(int header, int version) {
-        return ((header == VERSIONED && ClusterFeature.VERSIONED_COMMANDS.isIn(version))
-                        || (header == LIMITED && ClusterFeature.REPLY_LIMITS.isIn(version)))
+        return ((header == VERSIONED && PastFeature.VERSIONED_COMMANDS.isIn(version))
+                        || (header == LIMITED && PastFeature.REPLY_LIMITS.isIn(version)))
                 && version <= ClusterVersion.LATEST;
     }
 

@@ -13,8 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Connects the scripts of this node with the cluster's list and the other nodes, which the plain
-/// port uses from cluster version 4 on. Each future gives `OK` or the error of the cluster, and
-/// never fails.
+/// port uses. Each future gives `OK` or the error of the cluster, and never fails.
 record ClusterScripts(ScriptCache cache, NodeScripts nodes, ShardRoute route) {
     static ClusterScripts of(CommandDispatcher server) {
         return new ClusterScripts(

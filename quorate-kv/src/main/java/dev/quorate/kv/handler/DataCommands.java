@@ -10,9 +10,7 @@ import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.request.CommandGroup;
 import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.listener.request.RefusedException;
-import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import java.util.List;
 
 /// Plans requests with keys.
@@ -30,26 +28,13 @@ final class DataCommands {
         boolean isQueued = call.transaction().isOpen();
         if (spec.group() == CommandGroup.PUBSUB) {
             DataCall message = inOneSlot.call(spec, request);
-            return isQueued
-                    ? new ShardPlan.Write(message.slot(), new KvWrite.Call(message))
-                    : call.server().pubSub().publish(spec, message);
+            // the connection counts the receivers while it waits for the delivery
+            return new ShardPlan.Write(message.slot(), new KvWrite.Call(message));
         }
-        if (spec.name().equals("dump") && !ClusterFeature.KEY_DUMPS.isIn(route.version())) {
-            return call.server().keyTransfer().planDump(request);
-        }
-        if (spec.name().equals("mdump")) {
-            KeyBatches.requireVersion(route);
-            if (!isQueued && route.spansSlots()) {
-                return call.server().keyTransfer().batches().planDump(spec, request);
-            }
+        if (spec.name().equals("mdump") && !isQueued && route.spansSlots()) {
+            return call.server().keyTransfer().batches().planDump(spec, request);
         }
         boolean spansSlots = route.spansSlots();
-        if (!spansSlots && !isQueued && call.server().role() == ListenerRole.PLAIN) {
-            Plan divided = new CrossSlotBeforeV4(inOneSlot, call).plan();
-            if (divided != null) {
-                return divided;
-            }
-        }
         DataRequests requests = new DataRequests(valueBytesMax, spansSlots);
         List<Bytes> keys = spec.keys(request);
         int slot = requests.firstSlot(keys);

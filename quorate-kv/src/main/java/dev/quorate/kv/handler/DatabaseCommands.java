@@ -49,13 +49,7 @@ final class DatabaseCommands {
         if (call.server().role() != ListenerRole.PLAIN && !word.equals(Bytes.utf8("0"))) {
             throw RefusedException.because("ERR " + command + " is not allowed in cluster mode");
         }
-        Database database = DatabaseNames.parse(word);
-        if (!database.isFirst() && !call.server().route().spansSlots()) {
-            throw RefusedException.because(
-                    "ERR DB index is out of range: databases 1 to 15 need cluster version 4;"
-                            + " upgrade all nodes");
-        }
-        return database;
+        return DatabaseNames.parse(word);
     }
 
     private static Plan move(Call call) throws RefusedException {

@@ -25,7 +25,6 @@ import dev.quorate.listener.resp.Decimal;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.resp.ReplyLimit;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
@@ -80,14 +79,6 @@ record KeyBatches(ShardRoute route, int valueBytesMax) {
     /// @param positions among the keys of the request
     private record Part(int slot, List<Integer> positions) {}
 
-    static void requireVersion(ShardRoute route) throws RefusedException {
-        if (!ClusterFeature.KEY_BATCHES.isIn(route.version())) {
-            throw RefusedException.because(
-                    "ERR MDUMP and MRESTORE need cluster version %d: see `quorate upgrade`"
-                            .formatted(ClusterFeature.KEY_BATCHES.since()));
-        }
-    }
-
     /// `MDUMP key [key …]`.
     Plan planDump(CommandSpec spec, List<Bytes> request) throws RefusedException {
         List<Bytes> keys = keysOf(spec, request);
@@ -111,7 +102,6 @@ record KeyBatches(ShardRoute route, int valueBytesMax) {
 
     /// `MRESTORE key expiry dump [key expiry dump …]`.
     private Plan planRestore(CommandSpec spec, List<Bytes> request) throws RefusedException {
-        requireVersion(route);
         if (!route.spansSlots()) {
             throw RefusedException.because("ERR MRESTORE needs the port redis.plain");
         }

@@ -21,15 +21,13 @@ import dev.quorate.listener.resp.Decimal;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
-import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
-import org.jspecify.annotations.Nullable;
 
-/// Executes `RESTORE`, and reads whole values before cluster version 4.
+/// Executes `RESTORE`.
 final class KeyTransfer {
     private static final CommandFamily<CommandPlanner> GENERIC =
             new CommandFamily<>(CommandGroup.GENERIC);
@@ -68,12 +66,6 @@ final class KeyTransfer {
 
     private static int slotOf(Bytes key) {
         return KeySlot.of(key.toByteArray());
-    }
-
-    /// `DUMP` before cluster version 4, from which on groups execute it.
-    Plan planDump(List<Bytes> request) throws RefusedException {
-        DataRequests.checkLengths(request.subList(1, 2));
-        return blocking(() -> dump(request.get(1)), Limits.ANSWER_BYTES_MAX, true);
     }
 
     private Plan planRestore(List<Bytes> request) throws RefusedException {
@@ -146,33 +138,6 @@ final class KeyTransfer {
                 throw RefusedException.because("ERR Invalid " + range);
             }
         }
-    }
-
-    private Reply dump(Bytes key) throws RefusedException {
-        DumpedValue value = read(key);
-        return value == null ? Reply.NIL : value.reply();
-    }
-
-    /// The value of a key; null if there is none.
-    @Nullable DumpedValue read(Bytes key) throws RefusedException {
-        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-            String name = typeOf(key);
-            if (name.equals("none")) {
-                return null;
-            }
-            DumpedValue.Type type = DumpedValue.Type.of(name);
-            Reply content = ask(key, type.reading(key));
-            if (content instanceof Reply.AnyError error) {
-                String text = error.text();
-                if (!text.startsWith("WRONGTYPE ") && !text.equals("ERR no such key")) {
-                    throw RefusedException.of(error);
-                }
-                continue; // it was deleted meanwhile, or has got another type
-            }
-            DumpedValue value = DumpedValue.of(type, content);
-            return value.arguments().isEmpty() ? null : value;
-        }
-        throw changing(key);
     }
 
     static RefusedException changing(Bytes key) {

@@ -20,7 +20,6 @@ import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.GivingUp;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
 import dev.quorate.types.VShardSet;
@@ -95,11 +94,7 @@ final class KeyspaceCommands {
     }
 
     private CompletableFuture<Reply> size(VShardSet group, boolean withExpiring) {
-        return ask(
-                group,
-                !ClusterFeature.DATABASES.isIn(route.version())
-                        ? new KvQuery.Size()
-                        : new KvQuery.Count(group, true, withExpiring));
+        return ask(group, new KvQuery.Count(group, true, withExpiring));
     }
 
     private static CompletableFuture<Reply> sumOf(List<CompletableFuture<Reply>> sizes) {
@@ -136,8 +131,7 @@ final class KeyspaceCommands {
         }
         RemainingShards remaining = new RemainingShards();
         AtomicBoolean hadEffect = new AtomicBoolean();
-        Database only = !ClusterFeature.DATABASES.isIn(route.version()) ? null : database;
-        return new Plan.Exclusive(() -> clear(only, remaining, hadEffect), ANSWER_BYTES, false);
+        return new Plan.Exclusive(() -> clear(database, remaining, hadEffect), ANSWER_BYTES, false);
     }
 
     Plan scan(Database database, List<Bytes> request) throws RefusedException {

@@ -6,14 +6,11 @@ import static dev.quorate.listener.request.CommandFlag.STALE;
 
 import dev.quorate.kv.client.StoreClients;
 import dev.quorate.kv.client.StoreConnectionContext;
-import dev.quorate.kv.command.DataCall;
-import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.handler.CommandPlanner.Call;
 import dev.quorate.kv.pubsub.PubSub;
 import dev.quorate.kv.pubsub.Subscriber;
 import dev.quorate.kv.pubsub.SubscriberNodes;
 import dev.quorate.kv.pubsub.Topic;
-import dev.quorate.kv.route.ShardPlan;
 import dev.quorate.kv.route.ShardRoute;
 import dev.quorate.kv.state.DataRequests;
 import dev.quorate.listener.client.ConnectionContext;
@@ -29,7 +26,6 @@ import dev.quorate.listener.request.RefusedException;
 import dev.quorate.listener.request.RequestSize;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -95,18 +91,6 @@ final class PubSubCommands {
         this.clients = clients;
         this.pubSub = clients.pubSub();
         this.route = route;
-    }
-
-    /// Plans a message. A shard channel counts as a key.
-    Plan publish(CommandSpec spec, DataCall message) {
-        Topic topic = spec.hasKeys() ? Topic.SHARD_CHANNEL : Topic.CHANNEL;
-        ShardPlan.Write write = new ShardPlan.Write(message.slot(), new KvWrite.Call(message));
-        // from version 4 on, the connection counts the receivers while it waits for the delivery
-        return ClusterFeature.CLUSTER_PUB_SUB.isIn(route.version())
-                ? write
-                : new ShardPlan.Split(
-                        List.of(write),
-                        _ -> new Reply.Int(pubSub.receivers(topic, message.words().get(1))));
     }
 
     private static List<Bytes> names(Call call) throws RefusedException {

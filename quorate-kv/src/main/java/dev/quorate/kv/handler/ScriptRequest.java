@@ -10,7 +10,6 @@ import dev.quorate.kv.transaction.SlotRequest;
 import dev.quorate.listener.request.RefusedException;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -70,24 +69,16 @@ record ScriptRequest(
                     "ERR Can not execute a script with write flag using *_ro command.");
         }
         ScriptCall call =
-                !ClusterFeature.KEPT_SCRIPTS.isIn(route.version())
-                        ? new ScriptCall(
-                                slot,
-                                script.text(),
-                                keys,
-                                arguments,
-                                valueBytesMax,
-                                permissions.get())
-                        : new ScriptCall(
-                                slot,
-                                script.text(),
-                                keys,
-                                arguments,
-                                valueBytesMax,
-                                permissions.get(),
-                                database,
-                                mode,
-                                script.digest());
+                new ScriptCall(
+                        slot,
+                        script.text(),
+                        keys,
+                        arguments,
+                        valueBytesMax,
+                        permissions.get(),
+                        database,
+                        mode,
+                        script.digest());
         KvWrite.Step step =
                 isReadOnly
                         ? new KvWrite.Step.Ask(new KvQuery.RunScript(call))

@@ -9,7 +9,6 @@ import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,10 +56,7 @@ public final class PubSub {
         messages =
                 new LogFeed(
                         cluster,
-                        after ->
-                                new KvQuery.Messages(
-                                        after,
-                                        ClusterFeature.CLUSTER_PUB_SUB.isIn(cluster.version())),
+                        after -> new KvQuery.Messages(after, /* namesLost= */ true),
                         this::published,
                         this::lost,
                         _ -> {});

@@ -10,7 +10,6 @@ import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
@@ -23,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /// Asks all running nodes about their subscribers. A node that does not answer within a second has
-/// none, and so has every other node before cluster version 4. Methods block; thread-safe.
+/// none. Methods block; thread-safe.
 public final class SubscriberNodes {
     private static final Duration DEADLINE = Duration.ofSeconds(1);
     private static final List<Topic> TOPICS = List.of(Topic.values());
@@ -156,9 +155,7 @@ public final class SubscriberNodes {
         List<P> answers = new ArrayList<>(List.of(operation.body().apply(request)));
         List<NodeId> others = cluster.view().otherLiveNodes();
         Queries queries = cluster.queries();
-        if (queries != null
-                && !others.isEmpty()
-                && ClusterFeature.CLUSTER_PUB_SUB.isIn(cluster.version())) {
+        if (queries != null && !others.isEmpty()) {
             try {
                 answers.addAll(
                         queries.within(DEADLINE).callEach(others, operation, request).values());

@@ -38,7 +38,7 @@ public sealed interface RequestForm {
 
     /// Pipelined commands on one slot as one log entry.
     ///
-    /// @param write a [KvWrite.Batch]; before cluster version 4, a [KvWrite.Transaction]
+    /// @param write a [KvWrite.Batch]
     record Batch(int slot, KvWrite write, ReplyLimit limit) implements InOneLog {}
 
     /// An entry or a batch for a leader on another node. The group keeps its result, so this node

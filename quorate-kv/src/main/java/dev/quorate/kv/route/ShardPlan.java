@@ -10,8 +10,7 @@ import dev.quorate.listener.client.Plan;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Limits;
 import dev.quorate.types.SlotSet;
-import java.util.List;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// The plan of a command that groups of the store execute.
 public sealed interface ShardPlan extends Plan.Delegated {
@@ -44,16 +43,8 @@ public sealed interface ShardPlan extends Plan.Delegated {
     /// A query of the slot's group.
     record Read(int slot, KvQuery query) implements OnShard {}
 
-    /// A request whose reply is made from those of its parts. Several parts are not atomic, and
-    /// occur only before cluster version 4.
-    ///
-    /// @param parts at most one per vShard; either all write or all read
-    /// @param join makes the answer from those of the parts, none of which is an error
-    record Split(List<OnShard> parts, Function<List<Reply>, Reply> join) implements ShardPlan {
-        public Split {
-            parts = List.copyOf(parts);
-        }
-    }
+    /// A command whose reply is changed, unless it is an error.
+    record Mapped(OnShard command, UnaryOperator<Reply> change) implements ShardPlan {}
 
     /// A write or query of the group of a slot.
     static OnShard of(int slot, KvWrite.Step step) {
@@ -128,13 +119,8 @@ public sealed interface ShardPlan extends Plan.Delegated {
             case Read(_, KvQuery.Hash(_, var form)) ->
                     form == KvQuery.HashForm.COUNT ? number : Limits.SMALL_ANSWER_BYTES_MAX;
             case Read _ -> number;
-            case Split(List<OnShard> parts, _) -> {
-                long bytes = 0;
-                for (OnShard part : parts) {
-                    bytes += part.answerBytesMax(valueBytesMax);
-                }
-                yield Math.min(Limits.SMALL_ANSWER_BYTES_MAX, bytes);
-            }
+            case Mapped(OnShard command, _) ->
+                    Math.min(Limits.SMALL_ANSWER_BYTES_MAX, command.answerBytesMax(valueBytesMax));
         };
     }
 

@@ -35,7 +35,6 @@ import dev.quorate.node.UnknownException;
 import dev.quorate.node.WriteTimes;
 import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.Limits;
 import dev.quorate.types.MalformedBytes;
@@ -122,7 +121,7 @@ public final class ShardRoute {
 
     /// Whether the keys of a request may be in several slots.
     public boolean spansSlots() {
-        return !redirects && ClusterFeature.TRANSACTIONS.isIn(cluster.version());
+        return !redirects;
     }
 
     /// Whether requests may be transactions.
@@ -137,12 +136,12 @@ public final class ShardRoute {
 
     /// Whether requests and replies may exceed the small [Limits].
     public boolean hasLargeRequests() {
-        return transactions != null && ClusterFeature.LARGE_REQUESTS.isIn(cluster.version());
+        return transactions != null;
     }
 
     /// Whether commands may have a [ReplyLimit].
     public boolean hasReplyLimits() {
-        return transactions != null && ClusterFeature.REPLY_LIMITS.isIn(cluster.version());
+        return transactions != null;
     }
 
     /// How long a command may take while all groups have leaders.
@@ -221,8 +220,7 @@ public final class ShardRoute {
     /// Sends a request once. The future never fails.
     ///
     /// @param times receives where the time of an entry went, if that was more than a millisecond
-    /// @param published runs before the reply if the request has published a message, from cluster
-    ///   version 4 on
+    /// @param published runs before the reply if the request has published a message
     public CompletableFuture<Reply> send(
             RequestForm form, Consumer<WriteTimes> times, Runnable published) {
         return switch (form) {
@@ -444,7 +442,7 @@ public final class ShardRoute {
 
     /// Whether all nodes run queries over many vShards.
     public boolean hasQueries() {
-        return ClusterFeature.QUERIES.isIn(cluster.version()) && cluster.queries() != null;
+        return cluster.queries() != null;
     }
 
     /// Counts the keys of some vShards, if [#hasQueries]; see [DatabaseSizes#of]. The future never

@@ -4,7 +4,6 @@ import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.handler.CommandDispatcher;
-import dev.quorate.kv.route.PartialAnswers;
 import dev.quorate.kv.route.RequestForm;
 import dev.quorate.kv.route.ShardOrder;
 import dev.quorate.kv.route.ShardPlan;
@@ -26,11 +25,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A client's request, or one part of it, from the moment it is queued until it has its reply.
-/// Owned by the connection's event loop.
+/// A client's request, from the moment it is queued until it has its reply. Owned by the
+/// connection's event loop.
 final class QueuedCommand implements ShardOrder.Command {
     /// The memory that a command has for its reply.
     enum Room {
@@ -47,8 +46,7 @@ final class QueuedCommand implements ShardOrder.Command {
     private final CommandRetries retries;
     private final PendingAnswer request;
     private final boolean allowReplica;
-    private final @Nullable PartialAnswers answers;
-    private final int number;
+    private final UnaryOperator<Reply> change;
     private final List<Integer> vshards;
     private final boolean isWrite;
     private final boolean hasScript;
@@ -69,24 +67,20 @@ final class QueuedCommand implements ShardOrder.Command {
     /// Age of the request when it was first sent; negative before.
     private long sentAtNanos = -1;
 
-    /// @param answers collects the replies of a request's parts; null if the command is a whole
-    ///   request
-    /// @param number of this part
+    /// @param change makes the reply from one that is no error
     QueuedCommand(
             CommandDispatcher dispatcher,
             CommandRetries retries,
             ShardPlan.OnShard plan,
             PendingAnswer request,
             boolean allowReplica,
-            @Nullable PartialAnswers answers,
-            int number) {
+            UnaryOperator<Reply> change) {
         this.dispatcher = dispatcher;
         this.retries = retries;
         this.plan = plan;
         this.request = request;
         this.allowReplica = allowReplica;
-        this.answers = answers;
-        this.number = number;
+        this.change = change;
         route = dispatcher.route();
         time = dispatcher.options().deadline();
         isOrdered = route.spansSlots() && dispatcher.options().order() == CommandOrder.CONNECTION;
@@ -238,19 +232,6 @@ final class QueuedCommand implements ShardOrder.Command {
         });
     }
 
-    /// Calls `send`. A part of a divided read first waits for memory; those of a write have small
-    /// replies.
-    CompletableFuture<Reply> start(Supplier<CompletableFuture<Reply>> send) {
-        return answers == null || isWrite || isAlone() ? send.get() : answers.start(number, send);
-    }
-
-    /// Frees the memory that [#start] has reserved.
-    void ended() {
-        if (answers != null && !isWrite && request.large() == null) {
-            answers.ended(number);
-        }
-    }
-
     void sent(CompletableFuture<Reply> reply) {
         request.underWay(reply, !isWrite);
         sentAtNanos = sentAtNanos < 0 ? request.ageNanos() : sentAtNanos;
@@ -281,8 +262,7 @@ final class QueuedCommand implements ShardOrder.Command {
     boolean needsMoreRoom(Reply reply) {
         if (!(reply instanceof Reply.TooLarge(long bytes))
                 || room == Room.LARGE
-                || !route.hasLargeRequests()
-                || (answers != null && answers.isDivided())) {
+                || !route.hasLargeRequests()) {
             return false;
         }
         long smallBytesMax = plan.answerBytesMax(dispatcher.options().smallValueBytesMax());
@@ -322,12 +302,6 @@ final class QueuedCommand implements ShardOrder.Command {
                 && (query instanceof KvQuery.Get || query instanceof KvQuery.GetMany)) {
             dispatcher.liveCounters().looked(reply);
         }
-        if (answers != null) {
-            answers.answered(number, reply);
-        }
-        Reply whole = answers == null ? reply : answers.whole();
-        if (whole != null) {
-            request.answer(whole);
-        }
+        request.answer(reply instanceof Reply.AnyError ? reply : change.apply(reply));
     }
 }

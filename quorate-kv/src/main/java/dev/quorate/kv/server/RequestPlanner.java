@@ -79,7 +79,7 @@ final class RequestPlanner {
         if (!first.isWrite() || waiting.size() == 1) {
             return Planned.alone(first);
         }
-        WriteBatch batch = new WriteBatch(route.version());
+        WriteBatch batch = new WriteBatch();
         ReplyLimit limit = ReplyLimit.NONE;
         int count = 0;
         for (QueuedCommand next : waiting) {

@@ -3,7 +3,6 @@ package dev.quorate.kv.server;
 import dev.quorate.kv.client.StoreConnectionContext;
 import dev.quorate.kv.handler.CommandDispatcher;
 import dev.quorate.kv.pubsub.Destination;
-import dev.quorate.kv.route.PartialAnswers;
 import dev.quorate.kv.route.RequestForm;
 import dev.quorate.kv.route.ShardOrder;
 import dev.quorate.kv.route.ShardPlan;
@@ -26,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /// Executes the commands of one connection on the cluster. [ShardOrder] decides which commands may
 /// be sent, [RequestPlanner] in which form, [PublisherThrottle] how fast, and [CommandRetries]
@@ -73,26 +72,15 @@ public final class ShardCommands implements CommandExecutor {
     @Override
     public void add(Plan.Delegated plan, PendingAnswer request) {
         switch ((ShardPlan) plan) {
-            case ShardPlan.OnShard command -> add(command, request, session.isReadOnly());
-            case ShardPlan.Split split -> add(split, request, session.isReadOnly());
+            case ShardPlan.OnShard command -> add(command, request, UnaryOperator.identity());
+            case ShardPlan.Mapped(var command, var change) -> add(command, request, change);
         }
     }
 
-    /// Queues a request.
-    private void add(ShardPlan.OnShard plan, PendingAnswer request, boolean allowReplica) {
-        order.enter(new QueuedCommand(dispatcher, retries, plan, request, allowReplica, null, 0));
-    }
-
-    /// Queues a request for several vShards.
-    private void add(ShardPlan.Split split, PendingAnswer request, boolean allowReplica) {
-        PartialAnswers answers =
-                new PartialAnswers(split, dispatcher.options().smallValueBytesMax());
-        for (int part = 0; part < split.parts().size(); part++) {
-            ShardPlan.OnShard plan = split.parts().get(part);
-            order.enter(
-                    new QueuedCommand(
-                            dispatcher, retries, plan, request, allowReplica, answers, part));
-        }
+    private void add(ShardPlan.OnShard plan, PendingAnswer request, UnaryOperator<Reply> change) {
+        order.enter(
+                new QueuedCommand(
+                        dispatcher, retries, plan, request, session.isReadOnly(), change));
     }
 
     @Override
@@ -154,10 +142,8 @@ public final class ShardCommands implements CommandExecutor {
         PublisherThrottle throttle = new PublisherThrottle(dispatcher, commands);
         Consumer<WriteTimes> measured =
                 times -> commands.forEach(one -> one.request().accept(times));
-        Supplier<CompletableFuture<Reply>> send =
-                () -> route.send(request.form(), measured, throttle::published);
         CompletableFuture<Reply> sent =
-                throttle.admit(request.isMerged() ? send : () -> commands.getFirst().start(send));
+                throttle.admit(() -> route.send(request.form(), measured, throttle::published));
         commands.forEach(command -> command.sent(sent));
         var _ =
                 sent.whenComplete((reply, failure) ->
@@ -186,7 +172,6 @@ public final class ShardCommands implements CommandExecutor {
                 order.refused(commands, refusal, route.scheduler().nanos());
             }
         }
-        commands.getFirst().ended();
     }
 
     /// Gives the commands their replies, up to the first that must be sent again, and returns their

@@ -1,47 +1,31 @@
 package dev.quorate.kv.server;
 
-import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.NamedScripts;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.route.ShardPlan;
 import dev.quorate.kv.route.ShardRoute;
-import dev.quorate.kv.state.DataRequests;
 import dev.quorate.listener.client.PendingAnswer;
-import dev.quorate.listener.request.CommandFlag;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
-import dev.quorate.types.Limits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /// Pipelined writes to one slot that are sent as one log entry.
-///
-/// Before cluster version 4 the entry is a transaction. Its steps share the limits of an entry, so
-/// only cheap writes are combined.
 final class WriteBatch {
     private static final long BYTES_MAX = 1 << 20;
 
     /// Subscribers get the messages of an entry from a history of limited size.
     private static final long MESSAGE_BYTES_MAX = 32 << 10;
 
-    private static final long CHEAP_REPLY_BYTES = 4 << 10;
-
     /// Upper bound of what the encoding adds to each argument.
     private static final int ARGUMENT_BYTES = 16;
 
-    private final int version;
     private final List<ShardPlan.Write> writes = new ArrayList<>(1);
     private final Set<Bytes> scripts = new HashSet<>();
     private long bytes;
-
-    /// @param version of the cluster
-    WriteBatch(int version) {
-        this.version = version;
-    }
 
     /// Adds a write, unless it needs another entry than the earlier ones.
     boolean add(ShardPlan.Write next, PendingAnswer request) {
@@ -72,28 +56,12 @@ final class WriteBatch {
         boolean isMessage = ShardRoute.isMessage(first.write());
         return first.slot() == next.slot()
                 && isMessage == ShardRoute.isMessage(next.write())
-                && bytes <= (isMessage ? MESSAGE_BYTES_MAX : BYTES_MAX)
-                && (ClusterFeature.WRITE_BATCHES.isIn(version)
-                        || (ClusterFeature.MULTI_EXEC.isIn(version)
-                                && !isMessage
-                                && isCheap(first)
-                                && isCheap(next)));
-    }
-
-    private static boolean isCheap(ShardPlan.Write plan) {
-        return plan.answerBytesMax(Limits.SMALL_VALUE_BYTES_MAX) <= CHEAP_REPLY_BYTES
-                && !(plan.write() instanceof KvWrite.Transaction)
-                && (!(plan.write() instanceof KvWrite.Call(DataCall call))
-                        || DataRequests.specOf(call).has(CommandFlag.FAST));
+                && bytes <= (isMessage ? MESSAGE_BYTES_MAX : BYTES_MAX);
     }
 
     /// The content of the entry.
     KvWrite entry() {
         List<KvWrite> all = writes.stream().map(ShardPlan.Write::write).toList();
-        return ClusterFeature.WRITE_BATCHES.isIn(version)
-                ? new KvWrite.Batch(all)
-                : new KvWrite.Transaction(
-                        List.of(),
-                        all.stream().<KvWrite.Step>map(KvWrite.Step.Change::new).toList());
+        return new KvWrite.Batch(all);
     }
 }

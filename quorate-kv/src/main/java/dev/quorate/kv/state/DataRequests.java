@@ -63,7 +63,7 @@ public final class DataRequests {
     /// lacks its encoding or one of its commands.
     public static int versionOf(Bytes write) {
         ArchiveTick tick = ArchiveTick.in(write);
-        return tick == null ? CommandCatalog.STORE.versionOf(write) : tick.version();
+        return tick == null ? CommandCatalog.STORE.versionOf(write) : ClusterVersion.OLDEST_SERVED;
     }
 
     /// Translates a request whose number of arguments is valid.
@@ -126,7 +126,7 @@ public final class DataRequests {
         }
     }
 
-    /// A lower limit of values, which may be from an earlier release, applies to members, too.
+    /// A lower limit of values, as old entries have it, applies to members, too.
     private void checkMembers(CommandSpec spec, List<Bytes> request) throws RefusedException {
         boolean hasMembers =
                 switch (spec.group()) {

@@ -17,11 +17,11 @@ import dev.quorate.kv.machine.RowProgram;
 import dev.quorate.kv.type.Refusals;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.resp.ReplyLimit;
+import dev.quorate.olddata.PastFeature;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.service.WatchRequest;
 import dev.quorate.transaction.LockSet;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
@@ -49,7 +49,7 @@ public final class RedisProgram implements RowProgram {
     public Bytes apply(Command command) {
         Reply reply = execute(command);
         return keys.changes().hasPublished()
-                        && ClusterFeature.CLUSTER_PUB_SUB.isIn(keys.semantics().version())
+                        && PastFeature.CLUSTER_PUB_SUB.isIn(keys.semantics().version())
                 ? ReplyCodec.encodePublished(reply)
                 : ReplyCodec.encode(reply);
     }

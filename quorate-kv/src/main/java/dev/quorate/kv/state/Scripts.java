@@ -8,6 +8,7 @@ import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.Semantics;
 import dev.quorate.kv.keyspace.Work;
+import dev.quorate.kv.olddata.ScriptReplay;
 import dev.quorate.kv.request.DatabaseNames;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.script.LuaInterpreter;

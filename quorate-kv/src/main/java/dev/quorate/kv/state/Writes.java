@@ -22,6 +22,7 @@ import dev.quorate.kv.keyspace.Keyspace;
 import dev.quorate.kv.keyspace.LimitExceeded;
 import dev.quorate.kv.keyspace.RefusedWrite;
 import dev.quorate.kv.keyspace.Work;
+import dev.quorate.kv.olddata.ScriptReplay;
 import dev.quorate.kv.type.Elements;
 import dev.quorate.kv.type.Hashes;
 import dev.quorate.kv.type.KeyPages;

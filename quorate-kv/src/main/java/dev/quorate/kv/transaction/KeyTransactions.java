@@ -20,7 +20,6 @@ import dev.quorate.node.transaction.TransactionRunner;
 import dev.quorate.transaction.LockSet;
 import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.SlotSet;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -281,8 +280,7 @@ public final class KeyTransactions {
 
     /// @param reads one for each named key; none for a large request, which thus locks whole slots
     private LockSet locksOf(List<SlotRequest> requests, List<KeyRead> reads) {
-        return ClusterFeature.KEY_LOCKS.isIn(clusterVersion.getAsInt())
-                        && requests.stream().map(SlotRequest::step).allMatch(StepKeys::namesAllKeys)
+        return requests.stream().map(SlotRequest::step).allMatch(StepKeys::namesAllKeys)
                 ? StepKeys.locksOf(
                         reads.stream().map(read -> read.query().key()).toList(), slotsOf(requests))
                 : LockSet.of(slotsOf(requests));

@@ -81,7 +81,7 @@ final class StoreWorkspace implements Workspace, HeldKeys {
     }
 
     /// Sets the rules of the next requests. They must be those of the cluster's version, because
-    /// replicas of an earlier release store the resulting rows.
+    /// all replicas store the resulting rows.
     void follow(Semantics semantics) {
         keys.follow(semantics);
     }

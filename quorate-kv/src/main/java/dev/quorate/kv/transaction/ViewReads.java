@@ -8,7 +8,6 @@ import dev.quorate.node.Cluster;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.call.view.SlotViews;
 import dev.quorate.node.transaction.TransactionRunner;
-import dev.quorate.types.ClusterFeature;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -85,7 +84,6 @@ public final class ViewReads {
         return request.step() instanceof Step.Ask(KvQuery query)
                 && (query instanceof KvQuery.GetMany || query instanceof KvQuery.Exists)
                 && StepKeys.of(request.step()).size() >= sizes.keysMin()
-                && ClusterFeature.READS_ON_VIEWS.isIn(cluster.version())
                 && cluster.queries() != null
                 // locks need room in the logs, and reads must go on without it
                 && request.slots().vshards().stream()

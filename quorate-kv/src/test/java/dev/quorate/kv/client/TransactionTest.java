@@ -6,7 +6,6 @@ import dev.quorate.api.Outcome;
 import dev.quorate.kv.server.Client;
 import dev.quorate.kv.server.RunningServer;
 import dev.quorate.listener.topology.ListenerRole;
-import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -18,23 +17,6 @@ class TransactionTest {
     @RegisterExtension private final RunningServer running = new RunningServer(ListenerRole.PLAIN);
 
     private final Client client = running.connect();
-
-    private String exceedLimit() throws IOException {
-        client.call("MULTI");
-        client.call("INCR {t}a");
-        client.call("SETBIT {t}b 200000000 1");
-        return client.call("EXEC");
-    }
-
-    @Test
-    void theClusterVersionChoosesTheSemantics() throws IOException {
-        running.cluster().version(ClusterVersion.V3);
-        assertThat(exceedLimit()).startsWith("[:1, -ERR bit offset");
-
-        running.cluster().version(ClusterVersion.V4);
-        assertThat(exceedLimit()).startsWith("-EXECABORT ");
-        assertThat(client.call("GET {t}a")).isEqualTo("1");
-    }
 
     @ParameterizedTest
     @ValueSource(strings = {"UNWATCH", "RESET"})

@@ -12,7 +12,6 @@ import dev.quorate.listener.client.Users;
 import dev.quorate.listener.request.AccessRules;
 import dev.quorate.listener.request.RefusedException;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -316,13 +315,5 @@ class UsersTest {
         assertThat(client.call("AUTH old \u0081\u0082\u0083"))
                 .as("once it is set again")
                 .startsWith("-WRONGPASS");
-    }
-
-    @Test
-    void rulesThatAreNotUtf8NeedClusterVersionFour() throws Exception {
-        cluster.version(ClusterVersion.V3);
-
-        assertThat(admin.call("ACL SETUSER new ~\u00ff")).contains("cluster version 4");
-        assertThat(admin.call("ACL SETUSER new ~\u00c3\u00a9")).isEqualTo("+OK");
     }
 }

@@ -459,10 +459,8 @@ class CommandDispatcherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4, INCR n, :50", "3, INCR n, :50", "3, RPUSH l x, :50", "4, PUBLISH c m, :0"})
-    void pipelinedWritesToOneSlotShareEntries(int version, String command, String last)
-            throws IOException {
-        cluster.version(version);
+    @CsvSource({"INCR n, :50", "RPUSH l x, :50", "PUBLISH c m, :0"})
+    void pipelinedWritesToOneSlotShareEntries(String command, String last) throws IOException {
         cluster.hold();
         client.raw(Client.encode(command.split(" ", -1)).repeat(50));
         await().until(() -> cluster.submitted() == 1);

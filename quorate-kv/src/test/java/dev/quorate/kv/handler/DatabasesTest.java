@@ -9,7 +9,6 @@ import dev.quorate.kv.server.RunningServer;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -100,9 +99,6 @@ class DatabasesTest {
         String stored = new Database(1).stored(Bytes.utf8("k")).toUtf8();
         assertThat(server.connect(ListenerRole.PLAIN).callWith("GET", stored)).contains("reserved");
         assertThat(server.connect(ListenerRole.CLUSTER).call("SELECT 1")).contains("cluster mode");
-        server.cluster().version(ClusterVersion.V3);
-        assertThat(server.connect(ListenerRole.PLAIN).call("SELECT 1"))
-                .contains("cluster version 4");
     }
 
     @Test

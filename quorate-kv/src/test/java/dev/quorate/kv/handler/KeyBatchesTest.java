@@ -13,7 +13,6 @@ import dev.quorate.kv.state.StepKeys;
 import dev.quorate.kv.state.TestMachine;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.SlotSet;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -144,14 +143,9 @@ class KeyBatchesTest {
     }
 
     @Test
-    void theyNeedClusterVersion5AndSeveralSlotsThePlainPort() throws IOException {
+    void severalSlotsNeedThePlainPort() throws IOException {
         Client ofCluster = running.connect(ListenerRole.CLUSTER);
         assertThat(ofCluster.callWith("MRESTORE", "a", NEVER, text("1"))).contains("redis.plain");
         assertThat(ofCluster.call("MDUMP a b")).startsWith("-CROSSSLOT");
-
-        cluster.version(ClusterVersion.V4);
-        assertThat(client.callWith("MRESTORE", "a", NEVER, text("1")))
-                .contains("cluster version 5");
-        assertThat(client.call("MDUMP a")).contains("cluster version 5");
     }
 }

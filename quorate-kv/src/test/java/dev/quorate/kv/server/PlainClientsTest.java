@@ -9,14 +9,11 @@ import dev.quorate.api.Outcome.Retry;
 import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.KvServer;
 import dev.quorate.listener.topology.ListenerRole;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// The listener for clients that do not support Redis Cluster.
 class PlainClientsTest {
@@ -99,10 +96,8 @@ class PlainClientsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {ClusterVersion.V3, ClusterVersion.V4})
-    void keysMayBeInSeveralSlots(int version) throws IOException {
-        cluster.version(version);
+    @Test
+    void keysMayBeInSeveralSlots() throws IOException {
         assertThat(client.call("MSET a 1 b 2 c 3 a 4")).isEqualTo("+OK");
         assertThat(client.call("MGET c x a b a")).isEqualTo("[3, (nil), 4, 2, 4]");
         assertThat(client.call("EXISTS a b b x")).isEqualTo(":3");
@@ -111,8 +106,7 @@ class PlainClientsTest {
         assertThat(client.call("UNLINK a b")).isEqualTo(":1");
         assertThat(client.call("MSET a 1 b"))
                 .isEqualTo("-ERR wrong number of arguments for 'mset' command");
-        assertThat(client.call("MSETNX a 1 b 2"))
-                .startsWith(version == ClusterVersion.V3 ? "-CROSSSLOT" : ":1");
+        assertThat(client.call("MSETNX a 1 b 2")).isEqualTo(":1");
         client.call("RPUSH l x");
         assertThat(
                         client.call("RENAME l m")
@@ -138,18 +132,6 @@ class PlainClientsTest {
             assertThat(client.read()).isEqualTo("[%d, %d, %d]".formatted(i, i, i));
             assertThat(client.read()).isEqualTo(":2");
         }
-    }
-
-    @Test
-    void dividedWriteThatFailsInPartIsNotRepeatedByClients() throws IOException {
-        // given a command of which one part is executed
-        cluster.version(ClusterVersion.V3);
-        cluster.hold();
-        client.send("MSET a 1 b 2 c 3");
-        await().until(() -> cluster.submitted() == 3);
-        cluster.failNext();
-        cluster.releaseReversed();
-        assertThat(client.read()).startsWith("-UNKNOWN 1 of 3 parts of this command failed");
     }
 
     @Test

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.kv.KvServer;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.topology.ListenerRole;
-import dev.quorate.types.ClusterVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.stream.Collectors;
@@ -72,17 +71,6 @@ class ReplyRoomTest {
         await().until(() -> server.counters().heldBytes() >= 1 << 18);
         assertThat(running.connect(server).call("PING")).isEqualTo("+PONG");
         assertThat(server.counters().heldBytes()).isLessThan(1 << 19);
-    }
-
-    @Test
-    void nodesOfVersion4GetNoLimit() throws IOException {
-        cluster.version(ClusterVersion.V4);
-        Client client = running.connect(start());
-        client.call("SET a " + VALUE);
-        int before = cluster.submitted();
-
-        assertThat(client.call("GETDEL a")).isEqualTo(VALUE);
-        assertThat(cluster.submitted() - before).isOne();
     }
 
     @Test

@@ -2,12 +2,10 @@ package dev.quorate.kv.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.api.StateMachine.QueryContext;
 import dev.quorate.backup.RowChange;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.listener.resp.Reply;
-import dev.quorate.read.ExportRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.KeySlot;
@@ -121,9 +119,8 @@ class LimitRollbackTest {
                 "set @e v ex 100",
                 "setrange @big 1000000 x",
                 "lua redis.call('hset', '@wide', 'f', redis.call('get', '@big'))");
-        QueryContext context = new QueryContext(1, 1, 1, Long.MAX_VALUE);
         if (isArchived) {
-            on.machine.query(new ExportRequest.RecordChanges(7, 1 << 26).encode(), context);
+            on.record();
         }
         try (var move = on.machine.copy(KeySlot.vshardOfSlot(TextLog.SLOT))) {
             move.next(Integer.MAX_VALUE);
@@ -147,11 +144,7 @@ class LimitRollbackTest {
                                     on.changes(new KvQuery.Changes(Bytes.EMPTY, 0)),
                                     on.rows().hashCode()));
             if (isArchived) {
-                var archived =
-                        ExportRequest.Changes.decode(
-                                on.machine.query(
-                                        new ExportRequest.ReadChanges(7, 0, 1 << 20).encode(),
-                                        context));
+                var archived = on.recorded();
                 assertThat(RowChange.list(archived.rows())).isNotEmpty();
                 seen.add(archived);
             }

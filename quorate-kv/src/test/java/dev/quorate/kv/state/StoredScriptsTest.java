@@ -9,6 +9,7 @@ import dev.quorate.kv.command.NamedScripts;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.command.WriteCodec;
+import dev.quorate.kv.olddata.ScriptReplay;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;

@@ -1,23 +1,27 @@
 package dev.quorate.kv.state;
 
 import dev.quorate.api.NotYet;
+import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.StateMachine.QueryContext;
+import dev.quorate.backup.ArchiveTick;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.OldWrites;
 import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.ReplyCodec;
-import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.engine.MemoryEngine;
 import dev.quorate.listener.resp.Reply;
+import dev.quorate.read.RecordedQuery;
 import dev.quorate.service.Change;
 import dev.quorate.service.ChangeReport;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.NodeId;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +51,7 @@ public final class TestMachine {
     }
 
     public Reply write(KvWrite write) {
-        return raw(WriteCodec.encode(write, version));
+        return raw(OldWrites.encode(write, version));
     }
 
     Reply raw(Bytes command) {
@@ -127,5 +131,18 @@ public final class TestMachine {
         } catch (MalformedBytes e) {
             throw new AssertionError(e);
         }
+    }
+
+    /// Begins to record changes for an archive.
+    public void record() {
+        machine.apply(List.of(next(new ArchiveTick(0, 1 << 26).encode())));
+    }
+
+    /// All that was recorded.
+    public RecordedQuery.Page recorded() {
+        RecordedQuery query = new RecordedQuery(new NodeId(1), 0, 0, 0, 1 << 30);
+        return RecordedQuery.Page.decode(
+                machine.query(
+                        query.encode(), new StateMachine.QueryContext(1, 1, 1, Long.MAX_VALUE)));
     }
 }

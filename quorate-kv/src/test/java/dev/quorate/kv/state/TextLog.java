@@ -4,8 +4,8 @@ import dev.quorate.api.StateMachine.Command;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.command.NamedScripts;
+import dev.quorate.kv.command.OldWrites;
 import dev.quorate.kv.command.ScriptCall;
-import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.script.LuaInterpreter;
 import dev.quorate.listener.request.RefusedException;
@@ -48,7 +48,7 @@ final class TextLog {
         }
         KvWrite write = write(line);
         int least = write instanceof KvWrite.Batch ? ClusterVersion.V4 : ClusterVersion.V1;
-        return new Command(++index, ++micros, WriteCodec.encode(write, Math.max(least, version)));
+        return new Command(++index, ++micros, OldWrites.encode(write, Math.max(least, version)));
     }
 
     static KvWrite write(String line) {

@@ -9,6 +9,7 @@ import dev.quorate.kv.KvStateMachines;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
+import dev.quorate.kv.command.OldWrites;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.type.CallHandler;
 import dev.quorate.kv.type.Lists;
@@ -72,7 +73,7 @@ class UnknownWriteTest {
     void anUnknownNameIsNeitherProposedNorSkipped() {
         for (KvWrite write : writesOf("later")) {
             for (int version : List.of(ClusterVersion.V3, ClusterVersion.V4)) {
-                Bytes encoded = WriteCodec.encode(write, version);
+                Bytes encoded = OldWrites.encode(write, version);
                 assertThat(DataRequests.versionOf(encoded)).isEqualTo(WriteCodec.UNKNOWN);
                 assertThatThrownBy(() -> new TestMachine().raw(encoded))
                         .isInstanceOf(UnknownCommand.class)

@@ -79,7 +79,7 @@ class KeyTransactionsTest {
     }
 
     @Test
-    void onlyRequestsThatNameAllTheirKeysLockKeysAndOnlyFromVersion5() throws IOException {
+    void onlyRequestsThatNameAllTheirKeysLockKeys() throws IOException {
         last("MSET a 1 b 2");
         assertThat(lastRun().declared.keys()).hasSize(2);
         last("EVAL " + MOVE + " 2 a b c");
@@ -87,9 +87,6 @@ class KeyTransactionsTest {
         assertThat(script.declared.isWhole()).isTrue();
         assertThat(script.usedKeys).containsExactly("a", "b", "c");
         last("MULTI", "MSET a 1 b 2", "PUBLISH c m", "EXEC");
-        assertThat(lastRun().declared.isWhole()).isTrue();
-        cluster.version(ClusterVersion.V4);
-        last("MSET a 1 b 2");
         assertThat(lastRun().declared.isWhole()).isTrue();
     }
 
@@ -206,13 +203,9 @@ class KeyTransactionsTest {
     }
 
     @Test
-    void largeRequestsWaitForClusterVersion4() throws IOException {
+    void requestsMayExceedAnEntry() throws IOException {
         String value = "x".repeat(1_000_000);
         String request = "MSET" + numbered(" {t}# " + value, 5);
-        cluster.version(ClusterVersion.V3);
-        assertThat(last(request)).contains("needs cluster version 4");
-        assertThat(last("SET a " + value + value)).isEqualTo("-ERR value exceeds 1048576 bytes");
-        cluster.version(ClusterVersion.V4);
         assertThat(last(request) + last("SET a " + value + value)).isEqualTo("+OK+OK");
         assertThat(last("STRLEN {t}4")).isEqualTo(":1000000");
     }

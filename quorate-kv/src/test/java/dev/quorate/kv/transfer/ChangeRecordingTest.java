@@ -4,23 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.quorate.api.StateMachine.Command;
-import dev.quorate.api.StateMachine.QueryContext;
 import dev.quorate.api.TransactionStep;
+import dev.quorate.backup.ArchiveTick;
 import dev.quorate.backup.RowChange;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.Expiry;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.WriteCodec;
-import dev.quorate.kv.engine.EngineReference;
-import dev.quorate.kv.engine.MemoryEngine;
 import dev.quorate.kv.keyspace.Rows;
-import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.kv.state.TestMachine;
-import dev.quorate.read.ExportRequest;
 import dev.quorate.shard.ShardChange;
 import dev.quorate.shard.ShardTable;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
@@ -37,7 +32,6 @@ import org.junit.jupiter.api.Test;
 class ChangeRecordingTest {
     private static final int SLOT = KeySlot.of(Bytes.utf8("{t}").toByteArray());
     private static final VShardId VSHARD = KeySlot.vshardOfSlot(SLOT);
-    private static final int PAGE_BYTES = 1_000;
 
     private static final String[] COMMANDS = {
         "rpush {t}l a b c",
@@ -72,26 +66,8 @@ class ChangeRecordingTest {
                 expiry);
     }
 
-    private static ExportRequest.Changes ask(TestMachine of, ExportRequest request) {
-        return ask(of.machine, request);
-    }
-
-    private static ExportRequest.Changes ask(KvStateMachine of, ExportRequest request) {
-        QueryContext context = new QueryContext(1, 1, 1, Long.MAX_VALUE);
-        return ExportRequest.Changes.decode(of.query(request.encode(), context));
-    }
-
     private static List<RowChange> changes(TestMachine of) {
-        List<RowChange> all = new ArrayList<>();
-        ExportRequest.Changes page = ask(of, new ExportRequest.ReadChanges(7, 0, PAGE_BYTES));
-        while (true) {
-            assertThat(page.isKnown()).isTrue();
-            all.addAll(RowChange.list(page.rows()));
-            if (page.next() == page.end()) {
-                return all;
-            }
-            page = ask(of, new ExportRequest.ReadChanges(7, page.next(), PAGE_BYTES));
-        }
+        return RowChange.list(of.recorded().rows());
     }
 
     /// Rows of vShards, without group and generation.
@@ -121,7 +97,8 @@ class ChangeRecordingTest {
             stopped.machine.apply(List.of(stopped.next(write(command))));
         }
         Map<String, String> replayed = rows(recorded);
-        ask(recorded, new ExportRequest.RecordChanges(7, 1 << 24));
+        recorded.record();
+        stopped.record();
         long moment = 0;
         List<Command> batch = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
@@ -152,7 +129,7 @@ class ChangeRecordingTest {
     @Test
     void aVShardThatWasGivenAwayIsNotRecorded() {
         TestMachine source = new TestMachine();
-        ask(source, new ExportRequest.RecordChanges(7, 1 << 24));
+        source.record();
         source.write(set(10, new Expiry.At(9_000_000)));
         int before = changes(source).size();
 
@@ -176,62 +153,10 @@ class ChangeRecordingTest {
 
         assertThat(before).isPositive();
         assertThat(changes(source)).hasSize(before);
-        ask(source, new ExportRequest.RecordChanges(7, 1 << 24));
+        source.machine.apply(List.of(source.next(ArchiveTick.END.encode())));
+        source.record();
         source.machine.apply(List.of(source.next(write("rpush {t}l a"))));
         assertThat(changes(source)).as("known from the kept rows").isEmpty();
-    }
-
-    @Test
-    void aRecordingThatNeedsTooMuchMemoryKeepsWhatWasBefore() {
-        TestMachine test = new TestMachine();
-        ask(test, new ExportRequest.RecordChanges(7, 1_000));
-        test.write(set(500, new Expiry.Never()));
-        long next = ask(test, new ExportRequest.ReadChanges(7, 0, PAGE_BYTES)).end();
-        ask(test, new ExportRequest.ReadChanges(7, next, PAGE_BYTES));
-        test.write(set(500, new Expiry.Never()));
-        assertThat(ask(test, new ExportRequest.ReadChanges(7, next, PAGE_BYTES)).missedMicros())
-                .as("the first row was dropped, so there was room")
-                .isEqualTo(Long.MAX_VALUE);
-
-        test.write(set(500, new Expiry.At(9_000_000)));
-        test.write(set(1, new Expiry.Never()));
-        ExportRequest.Changes last = ask(test, new ExportRequest.ReadChanges(7, next, PAGE_BYTES));
-        List<RowChange> rows = RowChange.list(last.rows());
-        assertThat(rows).as("no row of the entry without room").hasSize(1);
-        assertThat(last.missedMicros()).isGreaterThan(rows.getFirst().micros());
-        assertThat(last.end()).isEqualTo(next + 1);
-    }
-
-    @Test
-    void theRecordingsOfANodeShareTheirMemory() {
-        EngineReference engine = EngineReference.first(new MemoryEngine());
-        List<KvStateMachine> groups = new ArrayList<>();
-        for (long group = 1; group <= 3; group++) {
-            groups.add(new KvStateMachine(engine.another(), new GroupId(group), null));
-        }
-        engine.close();
-        ExportRequest record = new ExportRequest.RecordChanges(7, 1_500);
-        groups.forEach(group -> ask(group, record));
-        long[] index = {0};
-        groups.forEach(group -> {
-            Bytes write = WriteCodec.encode(set(500, new Expiry.Never()));
-            index[0]++;
-            group.apply(List.of(new Command(index[0], index[0], write)));
-        });
-        assertThat(groups.stream().map(ChangeRecordingTest::isComplete))
-                .containsExactly(true, true, false);
-
-        ask(groups.get(2), record);
-        groups.getFirst().close();
-        Bytes write = WriteCodec.encode(set(500, new Expiry.Never()));
-        groups.get(2).apply(List.of(new Command(9, 9, write)));
-        assertThat(isComplete(groups.get(2))).as("the closed group has left room").isTrue();
-        groups.subList(1, 3).forEach(KvStateMachine::close);
-    }
-
-    private static boolean isComplete(KvStateMachine group) {
-        return ask(group, new ExportRequest.ReadChanges(7, 0, PAGE_BYTES)).missedMicros()
-                == Long.MAX_VALUE;
     }
 
     private static long step(
@@ -245,10 +170,6 @@ class ChangeRecordingTest {
         return command.stampMicros();
     }
 
-    private static ExportRequest.Changes page(TestMachine test) {
-        return ask(test, new ExportRequest.ReadChanges(7, 0, 1 << 20));
-    }
-
     @Test
     void aTransactionIsRecordedAtItsTimeWithItsStagedRowsAndHoldsBackTheClosedTime() {
         TestMachine test = new TestMachine();
@@ -260,10 +181,10 @@ class ChangeRecordingTest {
                         KvWrite.Answer.OK,
                         new Expiry.At(9_000_000)));
         long locked = step(test, 0, SlotSet.of(SLOT), SlotSet.NONE);
-        ask(test, new ExportRequest.RecordChanges(7, 1 << 24));
+        test.record();
         step(test.at(7_000_000), 7_000_000, SlotSet.NONE, SlotSet.NONE, write("setbit {t}b 9 1"));
-        assertThat(page(test).end()).isZero();
-        assertThat(page(test).closedMicros()).isEqualTo(locked - 1);
+        assertThat(test.recorded().end()).isZero();
+        assertThat(test.recorded().closedMicros()).isEqualTo(locked - 1);
 
         long finished =
                 step(
@@ -273,22 +194,11 @@ class ChangeRecordingTest {
                         SlotSet.of(SLOT),
                         write("setbit {t}c 9 1"));
 
-        assertThat(page(test).closedMicros()).isEqualTo(finished);
+        assertThat(test.recorded().closedMicros()).isEqualTo(finished);
         assertThat(changes(test))
                 .extracting(RowChange::micros, row -> row.value() == null)
                 .as("the expiry in another slot keeps the time of the entry")
                 .containsExactlyInAnyOrder(
                         tuple(8_000_000L, false), tuple(8_000_000L, false), tuple(finished, true));
-    }
-
-    @Test
-    void aFullRecordingMissesTheTransactionsThatHoldLocks() {
-        TestMachine test = new TestMachine();
-        ask(test, new ExportRequest.RecordChanges(7, 100));
-        long locked = step(test, 0, SlotSet.of(SLOT + 1), SlotSet.NONE);
-
-        test.write(set(500, new Expiry.Never()));
-
-        assertThat(page(test).missedMicros()).isEqualTo(locked);
     }
 }

@@ -10,7 +10,6 @@ import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -61,9 +60,7 @@ public final class SettingBroadcast {
     public void await() {
         Queries queries = cluster.queries();
         List<NodeId> others = cluster.view().otherLiveNodes();
-        if (queries == null
-                || others.isEmpty()
-                || !ClusterFeature.SETTING_BROADCASTS.isIn(cluster.version())) {
+        if (queries == null || others.isEmpty()) {
             return;
         }
         try {

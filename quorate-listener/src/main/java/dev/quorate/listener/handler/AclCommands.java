@@ -13,7 +13,6 @@ import dev.quorate.listener.request.RuleText;
 import dev.quorate.listener.resp.Decimal;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -22,7 +21,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,10 +48,8 @@ final class AclCommands {
     private final ClientRegistry clients;
     private final Users users;
     private final CommandTable table;
-    private final IntSupplier clusterVersion;
 
-    AclCommands(ClientRegistry clients, CommandTable table, IntSupplier clusterVersion) {
-        this.clusterVersion = clusterVersion;
+    AclCommands(ClientRegistry clients, CommandTable table) {
         this.clients = clients;
         this.users = clients.users();
         this.table = table;
@@ -78,7 +74,6 @@ final class AclCommands {
                                 rest.subList(1, rest.size()).stream().map(RuleText::of).toList());
                 for (String rule : rules) {
                     checkNames(rule);
-                    checkEncoding(rule);
                 }
                 yield blocking(() -> setUser(session, rest.getFirst().toUtf8(), rules));
             }
@@ -108,18 +103,6 @@ final class AclCommands {
         }
         clients.enforceUsers();
         return new Reply.Int(deleted);
-    }
-
-    /// Builds before cluster version 4 would lock the user out.
-    private void checkEncoding(String rule) throws RefusedException {
-        boolean isStored = !rule.startsWith("<");
-        if (isStored
-                && !RuleText.isUtf8(rule)
-                && !ClusterFeature.FULL_ACL.isIn(clusterVersion.getAsInt())) {
-            throw RefusedException.because(
-                    "ERR passwords and patterns that are not UTF-8 need cluster version 4: finish"
-                            + " the upgrade first");
-        }
     }
 
     /// Refuses rules for commands, subcommands and categories that do not exist: they would have no

@@ -101,7 +101,7 @@ public class RequestDispatcher {
         HostPort announced = HostPort.parse(options.announced());
         this.address =
                 announced == null ? new HostPort(listener.host(), listener.port()) : announced;
-        this.aclCommands = new AclCommands(clients, table, cluster::version);
+        this.aclCommands = new AclCommands(clients, table);
         this.serverInfo = new ServerInfo(clients, listener, cluster::role, System.nanoTime());
         this.remote =
                 new RemoteCommands(

@@ -1,7 +1,7 @@
 package dev.quorate.listener.request;
 
+import dev.quorate.olddata.PastFeature;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -49,7 +49,7 @@ public record CommandSpec(
         ///
         /// @param subcommand its first argument, in lower case
         Set<AclCategory> categoriesOf(String subcommand, int version) {
-            return !ClusterFeature.FULL_ACL.isIn(version)
+            return !PastFeature.FULL_ACL.isIn(version)
                     ? categoriesBeforeV4
                     : subcommands.getOrDefault(subcommand, categories);
         }

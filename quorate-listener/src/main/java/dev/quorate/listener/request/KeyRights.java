@@ -1,7 +1,7 @@
 package dev.quorate.listener.request;
 
+import dev.quorate.olddata.PastFeature;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import java.util.List;
 
 /// The rights that a command needs for one of its keys.
@@ -19,7 +19,7 @@ record KeyRights(boolean reads, boolean writes) {
                         spec.access().readsKeys().test(request),
                         !spec.has(CommandFlag.READONLY)
                                 && spec.group() != CommandGroup.TRANSACTIONS);
-        if (!ClusterFeature.FULL_ACL.isIn(version)) {
+        if (!PastFeature.FULL_ACL.isIn(version)) {
             return usual;
         }
         boolean isFirst = position == 0;

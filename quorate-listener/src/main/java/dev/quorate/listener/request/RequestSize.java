@@ -72,7 +72,7 @@ public record RequestSize(long bytes, long arguments) {
     public void requireSmall() throws RefusedException {
         if (isLarge()) {
             throw RefusedException.limit(
-                    "ERR a request with more than %d bytes or %d arguments needs cluster version 4: see `quorate upgrade`"
+                    "ERR a request with more than %d bytes or %d arguments needs a cluster with transactions"
                             .formatted(
                                     Limits.SMALL_REQUEST_BYTES_MAX,
                                     Limits.SMALL_REQUEST_ARGUMENTS_MAX));

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 ///
 /// In memory, a byte that is not part of a valid UTF-8 sequence is an unpaired low surrogate, which
 /// no valid sequence decodes to. In group 0 and in log entries, a word with such bytes is `=` and
-/// all its bytes in hexadecimal digits; that needs cluster version 4.
+/// all its bytes in hexadecimal digits.
 public final class RuleText {
     private static final int RAW_BYTE = Character.MIN_LOW_SURROGATE;
     private static final String ESCAPED = "=";

@@ -1,7 +1,7 @@
 package dev.quorate.listener.resp;
 
-/// The size of the reply for which the client's node has reserved memory, from cluster version 5
-/// on. A write or query with a larger reply has no effect, and gets [Reply.TooLarge].
+/// The size of the reply for which the client's node has reserved memory. A write or query with a
+/// larger reply has no effect, and gets [Reply.TooLarge].
 ///
 /// @param bytes as [Reply#sizeBytes] counts them
 public record ReplyLimit(int bytes) {

@@ -7,7 +7,6 @@ import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.NodeId;
@@ -156,15 +155,6 @@ public sealed interface EntityRequest {
             RESCHEDULE,
             /// Compares and sets the record of a task's attempts.
             LOG_ATTEMPT;
-
-            /// What a cluster needs for it.
-            public ClusterFeature feature() {
-                return switch (this) {
-                    case FINISH, STORE, REFUSE, FAIL, PARK, RETRY, DROP, DEFER ->
-                            ClusterFeature.OUTBOX;
-                    case REFUSE_NESTED, RESCHEDULE, LOG_ATTEMPT -> ClusterFeature.TASK_SCHEDULING;
-                };
-            }
         }
 
         /// Whether it may run a handler of the entity.
@@ -182,13 +172,13 @@ public sealed interface EntityRequest {
 
     /// Encodes the request.
     default Bytes encode() {
-        return encode(Caller.UNNAMED, 0);
+        return encode(Caller.UNNAMED);
     }
 
-    /// Encodes the request, with its caller if the cluster version allows that.
-    default Bytes encode(Caller caller, int clusterVersion) {
+    /// Encodes the request, with its caller.
+    default Bytes encode(Caller caller) {
         BytesWriter out = new BytesWriter().u8(FORMAT).text(key()).text(type());
-        if (ClusterFeature.NAMED_CALLERS.isIn(clusterVersion)) {
+        if (!caller.equals(Caller.UNNAMED)) {
             out.u8(CALLER).i64(caller.id()).i32(0); // reserved
         }
         switch (this) {

@@ -7,7 +7,6 @@ import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.node.backup.ChangeSource;
 import dev.quorate.node.backup.LogAnchor;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
@@ -36,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// - **S7** A seal is never continued, and closes the cluster. A cancelled hand-over reopens the
 ///   cluster only after an ordinary segment has taken the name that a seal would need.
 ///
-/// From cluster version 6 on, the writer stores ever fewer segments while nothing changes, and the
-/// other nodes watch its [ArchiveHeartbeat] instead of the location.
+/// The writer stores ever fewer segments while nothing changes, and the other nodes watch its
+/// [ArchiveHeartbeat] instead of the location.
 final class ArchiveControl {
     /// More gaps are joined, so that they fit into a setting.
     private static final int GAPS_MAX = 16;
@@ -70,15 +69,7 @@ final class ArchiveControl {
             Map<String, String> settings,
             String cluster,
             int version,
-            @Nullable HandOverState handOver) {
-        boolean hasHeartbeats() {
-            return ClusterFeature.ARCHIVE_HISTORIES.isIn(version);
-        }
-
-        boolean hasStandbys() {
-            return ClusterFeature.STANDBYS.isIn(version);
-        }
-    }
+            @Nullable HandOverState handOver) {}
 
     /// The result of an effect.
     sealed interface Input {
@@ -93,7 +84,7 @@ final class ArchiveControl {
         /// A round of changes.
         ///
         /// @param users their changes since the last round
-        /// @param manifest as of the round's end or later; null before cluster version 7
+        /// @param manifest as of the round's end or later
         /// @param handOver confirmed after the head was known; null for none
         record Read(
                 ChangeSource.Round round,
@@ -305,9 +296,7 @@ final class ArchiveControl {
         progressNanos = facts.nanos();
         writing = null;
         // the other writer may be a standby, whose seal must close the cluster soon
-        return facts.hasStandbys()
-                ? List.of(new Effect.Unfollow(), look())
-                : standBy(patienceNanos(facts) / 2);
+        return List.of(new Effect.Unfollow(), look());
     }
 
     private List<Effect> heard(ArchiveHeartbeat heartbeat, Facts facts) {
@@ -352,10 +341,7 @@ final class ArchiveControl {
             return standBy(timing.round().toNanos());
         }
         boolean listens =
-                facts.hasHeartbeats()
-                        && !isResponsible
-                        && facts.nanos() - lookAtNanos < 0
-                        && facts.handOver() == null;
+                !isResponsible && facts.nanos() - lookAtNanos < 0 && facts.handOver() == null;
         return List.of(listens ? new Effect.ReadHeartbeat() : look());
     }
 
@@ -463,8 +449,7 @@ final class ArchiveControl {
         }
         ChangeSource.Coverage coverage = round.coverage();
         boolean hasChanges =
-                coverage == null
-                        || coverage.hasOverflow()
+                coverage.hasOverflow()
                         || !coverage.marks().isEmpty()
                         || !round.changes().isEmpty()
                         || !now.users.isEmpty()
@@ -500,9 +485,7 @@ final class ArchiveControl {
 
     /// A writer that stores nothing would meet a seal only with its next segment (rule S14).
     private List<Effect> rest(Writing now, ArchiveSegment.Header last, Facts facts) {
-        boolean looks =
-                facts.hasStandbys()
-                        && facts.nanos() - now.unsealedNanos >= timing.takeover().toNanos();
+        boolean looks = facts.nanos() - now.unsealedNanos >= timing.takeover().toNanos();
         if (looks) {
             now.unsealedNanos = facts.nanos();
         }
@@ -547,14 +530,12 @@ final class ArchiveControl {
                 gaps(
                         new ArchiveSegment.Gap(
                                 afterMicros, round.untilMicros(), Objects.toString(now.gap, ""))),
-                coverage == null
-                        ? null
-                        : new ArchiveSegment.Link(
-                                facts.cluster(),
-                                head == null ? 0 : head.id(),
-                                afterMicros,
-                                coverage.anchors()),
-                coverage == null || read.manifest() == null ? 0 : facts.version(),
+                new ArchiveSegment.Link(
+                        facts.cluster(),
+                        head == null ? 0 : head.id(),
+                        afterMicros,
+                        coverage.anchors()),
+                facts.version(),
                 isFinal ? ArchiveSegment.Ending.FINAL : ArchiveSegment.Ending.NONE);
     }
 

@@ -1,11 +1,9 @@
 package dev.quorate.node.archive;
 
 import dev.quorate.backup.ArchiveHeartbeat;
-import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.RestorableRange;
 import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.BackupFailed;
-import dev.quorate.types.ClusterFeature;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,16 +32,14 @@ public record ArchiveDrain(ArchiveHost host, ArchivePlan plan, ArchiveTiming tim
     /// Waits, at most for about a limit.
     public Result await(Duration limit) {
         long endNanos = host.scheduler().nanos() + limit.toNanos();
-        boolean hasHeartbeats =
-                ClusterFeature.ARCHIVE_HISTORIES.isIn(host.state().view().version());
+
         long wantedMicros = Long.MAX_VALUE;
         Result last = new Result(0, "");
         while (true) {
             try {
-                last = progress(hasHeartbeats, wantedMicros);
+                last = progress(wantedMicros);
                 if (wantedMicros == Long.MAX_VALUE) {
-                    wantedMicros =
-                            hasHeartbeats ? host.groups().mark(MARK) : host.groups().present();
+                    wantedMicros = host.groups().mark(MARK);
                 }
             } catch (IOException | BackupFailed | WholeState.Failed failed) {
                 last =
@@ -56,22 +52,18 @@ public record ArchiveDrain(ArchiveHost host, ArchivePlan plan, ArchiveTiming tim
             if (last.obstacle().isEmpty() || host.scheduler().nanos() - endNanos >= 0) {
                 return last;
             }
-            host.scheduler().sleep(timing.round().toNanos() / (hasHeartbeats ? 10 : 2));
+            host.scheduler().sleep(timing.round().toNanos() / 10);
         }
     }
 
-    private Result progress(boolean hasHeartbeats, long wantedMicros) throws IOException {
-        ArchiveHeartbeat head = hasHeartbeats ? host.groups().heartbeat(host.self()) : storedHead();
+    private Result progress(long wantedMicros) throws IOException {
+        ArchiveHeartbeat head = host.groups().heartbeat(host.self());
         Map<String, String> settings = host.state().view().settings();
         List<RestorableRange> ranges = RestorableRange.in(settings);
-        // a writer of the release before reports only holes
         boolean hasBackup =
-                hasHeartbeats
-                        ? !ranges.isEmpty()
-                                && ranges.getLast().isOpen()
-                                && ranges.getLast().fromMicros() >= head.sinceMicros()
-                        : ArchiveHole.in(settings).stream()
-                                .noneMatch(hole -> hole.untilMicros() == ArchiveHole.OPEN);
+                !ranges.isEmpty()
+                        && ranges.getLast().isOpen()
+                        && ranges.getLast().fromMicros() >= head.sinceMicros();
         if (!hasBackup) {
             return new Result(
                     ranges.stream()
@@ -86,14 +78,5 @@ public record ArchiveDrain(ArchiveHost host, ArchivePlan plan, ArchiveTiming tim
                 head.untilMicros() >= wantedMicros
                         ? ""
                         : "the archive does not advance; see `quorate health`");
-    }
-
-    private ArchiveHeartbeat storedHead() throws IOException {
-        ArchiveSegment.Header head = host.open(plan.target()).segments().head(0);
-        if (head == null || !head.archive().equals(plan.id())) {
-            throw new BackupFailed(
-                    "this node does not have the archive: ask the one that writes it");
-        }
-        return new ArchiveHeartbeat(0, head.untilMicros(), head.sinceMicros());
     }
 }

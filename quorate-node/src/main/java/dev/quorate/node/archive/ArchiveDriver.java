@@ -12,7 +12,6 @@ import dev.quorate.node.backup.ChangeSource;
 import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.node.backup.ReplicaFollower;
 import dev.quorate.node.objects.RequestRetries;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.PrintableText;
 import java.io.IOException;
@@ -289,8 +288,7 @@ public final class ArchiveDriver implements AutoCloseable {
                 states.seen() != null && states.confirmed() instanceof HandOverState present
                         ? present
                         : null;
-        List<String> formats =
-                ClusterFeature.STANDBYS.isIn(host.state().view().version()) ? host.formats() : null;
+        List<String> formats = host.formats();
         ChangeSource.Round round = source.round(archivedMicros);
         // the report of a change may be late, and a final segment must have it (rule S13)
         noteUsers();
@@ -300,9 +298,7 @@ public final class ArchiveDriver implements AutoCloseable {
                 round,
                 changed,
                 source.hasBacklog(),
-                formats == null
-                        ? null
-                        : manifest.of(host.state().view(), formats, host.scheduler().nanos()),
+                manifest.of(host.state().view(), formats, host.scheduler().nanos()),
                 handOver);
     }
 

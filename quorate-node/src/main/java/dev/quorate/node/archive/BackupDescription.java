@@ -100,7 +100,7 @@ public record BackupDescription(
                         values
                                 + "\n"
                                 + (keyId.isEmpty() ? "" : keyId + "\n")
-                                + (format < V6_FORMAT
+                                + (format < FORMAT
                                         ? ""
                                         : markMicros + "\n" + groupTimes() + "\n")));
     }
@@ -138,7 +138,7 @@ public record BackupDescription(
                     notText);
         }
         String format = values.getProperty("format", "");
-        if (!format.matches("[%d-%d]".formatted(FIRST_FORMAT, V6_FORMAT))) {
+        if (!format.matches("[%d-%d]".formatted(FIRST_FORMAT, FORMAT))) {
             throw new BackupFailed(
                     "%s has format %s; this build reads formats %s to %s"
                             .formatted(file, values.getProperty("format"), FIRST_FORMAT, FORMAT));

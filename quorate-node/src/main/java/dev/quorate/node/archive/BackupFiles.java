@@ -8,7 +8,6 @@ import dev.quorate.node.objects.Compression;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
@@ -16,7 +15,6 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +29,6 @@ public final class BackupFiles {
 
     private final BackupDrafts.Draft draft;
     private final Keyring keys;
-    private final boolean compresses;
     private final Map<String, String> sums = new ConcurrentSkipListMap<>();
     private final AtomicLong newBytes = new AtomicLong();
     private @Nullable Earlier earlier;
@@ -42,10 +39,7 @@ public final class BackupFiles {
             StoredBackup backup, StoredBackup.Content content, Map<String, String> names) {}
 
     /// Begins the files of a backup.
-    ///
-    /// @param clusterVersion as of now
-    public BackupFiles(BackupDrafts.Draft draft, Keyring keys, int clusterVersion) {
-        compresses = ClusterFeature.ARCHIVE_HISTORIES.isIn(clusterVersion);
+    public BackupFiles(BackupDrafts.Draft draft, Keyring keys) {
         this.draft = draft;
         this.keys = keys;
     }
@@ -72,7 +66,7 @@ public final class BackupFiles {
 
     /// Ties the backup to the archive's history, right after its cut (rule A9).
     public void mark(ClusterExport.Cut cut, ArchiveClient groups) {
-        markMicros = compresses ? groups.mark(cut.number()) : 0;
+        markMicros = groups.mark(cut.number());
     }
 
     /// Writes a vShard; no file is written for one without data.
@@ -103,7 +97,7 @@ public final class BackupFiles {
     }
 
     private void writeRows(String name, Bytes rows) throws IOException {
-        Bytes content = compresses ? Compression.compress(rows) : rows;
+        Bytes content = Compression.compress(rows);
         String sum = StoredBackup.sumOf(content);
         if (link(name, sum)) {
             sums.put(name, sum);
@@ -148,8 +142,7 @@ public final class BackupFiles {
     ///
     /// @param changes see [BackupDescription#changes]
     /// @param clusterVersion as of the cut, or later
-    public StoredBackup publish(
-            ClusterExport.Cut cut, ClusterId cluster, String changes, int clusterVersion)
+    public StoredBackup publish(ClusterExport.Cut cut, ClusterId cluster, String changes)
             throws IOException {
         BackupManifest manifest = cut.manifest();
         Bytes encoded = manifest.encode();
@@ -159,7 +152,7 @@ public final class BackupFiles {
         Bytes list = Bytes.utf8(lines.toString());
         BackupDescription description =
                 new BackupDescription(
-                        BackupDescription.formatOf(clusterVersion, manifest),
+                        BackupDescription.FORMAT,
                         HexFormat.of().toHexDigits(cut.number()),
                         cluster.toString(),
                         cut.keysRead(),
@@ -169,7 +162,7 @@ public final class BackupFiles {
                         keys.id(),
                         /* hasChecksum= */ true,
                         markMicros,
-                        compresses ? cut.groupMicros() : new TreeMap<>());
+                        cut.groupMicros());
         draft.write(StoredBackup.SUMS, keys.encrypt(description.checksum(), list));
         return new StoredBackup(draft.publish(description.encode()), keys);
     }

@@ -201,16 +201,6 @@ public record StoredBackup(ObjectStore files, Keyring keys) {
         return stored;
     }
 
-    /// Checks that a cluster of this version can use the rows.
-    public void requireVersion(int clusterVersion) throws IOException {
-        int needed = described().clusterVersion();
-        if (clusterVersion < needed) {
-            throw new BackupFailed(
-                    "%s needs cluster version %d: complete the rolling upgrade first"
-                            .formatted(files, needed));
-        }
-    }
-
     /// The manifest; that of the store for a backup without one.
     public BackupManifest manifest(Content content) throws IOException {
         return content.files().containsKey(MANIFEST)

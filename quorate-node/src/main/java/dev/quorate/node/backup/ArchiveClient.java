@@ -133,16 +133,7 @@ public final class ArchiveClient {
         return scheduler.nanos();
     }
 
-    long newNumber() {
-        return scheduler.randomId();
-    }
-
     WholeState state() {
         return state;
-    }
-
-    /// The requests with which one replica records changes before cluster version 4.
-    ExportCalls calls() {
-        return new ExportCalls(state, groups, scheduler, () -> true);
     }
 }

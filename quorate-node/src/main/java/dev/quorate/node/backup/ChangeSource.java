@@ -3,7 +3,6 @@ package dev.quorate.node.backup;
 import dev.quorate.backup.RowChange;
 import dev.quorate.types.GroupId;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Reads what all groups write, in the order of log time. Blocks; one thread owns it.
 public interface ChangeSource {
@@ -15,24 +14,13 @@ public interface ChangeSource {
     /// @param mayPrecedeBackup whether the following rounds lack no change. Otherwise they could
     ///   replace a row of a backup by an older one
     /// @param drained groups that are being merged, and have no later changes
-    /// @param coverage null before cluster version 6
     record Round(
             List<RowChange> changes,
             long untilMicros,
             boolean isLast,
             boolean mayPrecedeBackup,
             List<GroupId> drained,
-            @Nullable Coverage coverage) {
-        /// A round before cluster version 6.
-        public Round(
-                List<RowChange> changes,
-                long untilMicros,
-                boolean isLast,
-                boolean mayPrecedeBackup,
-                List<GroupId> drained) {
-            this(changes, untilMicros, isLast, mayPrecedeBackup, drained, null);
-        }
-    }
+            Coverage coverage) {}
 
     /// What a round covers of the groups' logs.
     ///

@@ -16,7 +16,7 @@ import dev.quorate.read.ExportRequest;
 import dev.quorate.read.GroupQuery;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -82,12 +82,7 @@ public final class ClusterExport {
 
     private List<String> askFormats() {
         MetadataView view =
-                !ClusterFeature.APPLICATION_BACKUPS.isIn(state.view().version())
-                        ? state.confirmed()
-                        : state.view();
-        if (!ClusterFeature.APPLICATION_BACKUPS.isIn(view.version())) {
-            return List.of(ExportRequest.STORE);
-        }
+                ClusterVersion.isServed(state.view().version()) ? state.view() : state.confirmed();
         for (GroupInfo group : view.routing().groups()) {
             if (!group.id().equals(GroupId.METADATA)
                     && scheduler.join(

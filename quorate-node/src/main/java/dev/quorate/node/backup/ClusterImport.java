@@ -9,7 +9,6 @@ import dev.quorate.node.StateRestore;
 import dev.quorate.node.WholeState;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.List;
@@ -59,12 +58,7 @@ public final class ClusterImport {
             SavedMetadata saved) {
         MetadataRestore metadata =
                 new MetadataRestore(saved.skippingNumbers(target.state().nowMicros()));
-        boolean isUpgraded =
-                ClusterFeature.APPLICATION_BACKUPS.isIn(target.state().confirmed().version());
-        if (!isUpgraded && !manifest.isOfStore()) {
-            throw new WholeState.Failed(
-                    "the backup of an application needs cluster version 4: see `quorate upgrade`");
-        }
+
         restore.requireReadable(manifest.shapes());
         long number =
                 restore.begin(
@@ -75,21 +69,14 @@ public final class ClusterImport {
                                         owners,
                                         manifest.withoutEntities(restore.retiredEntities()),
                                         metadata));
+        restore.loadMetadata(name, number, metadata);
         String remarks =
-                " Warning: catalog, settings and sequences are not restored before cluster version"
-                        + " 4.";
-        if (isUpgraded) {
-            restore.loadMetadata(name, number, metadata);
-            remarks =
-                    " Restored settings: %d; sequences: %d. "
-                                    .formatted(saved.settings().size(), saved.sequences().size())
-                            + (SavedMetadata.of(target.state().view())
-                                            .catalog()
-                                            .equals(saved.catalog())
-                                    ? "The catalog is that of the backup."
-                                    : "Warning: the catalog has changes of this cluster, which are"
-                                            + " kept.");
-        }
+                " Restored settings: %d; sequences: %d. "
+                                .formatted(saved.settings().size(), saved.sequences().size())
+                        + (SavedMetadata.of(target.state().view()).catalog().equals(saved.catalog())
+                                ? "The catalog is that of the backup."
+                                : "Warning: the catalog has changes of this cluster, which are"
+                                        + " kept.");
         if (!manifest.undivided().isEmpty()) {
             // later, this would remove keys of a service that has become movable since the backup
             restore.emptyAll(number);
@@ -118,16 +105,13 @@ public final class ClusterImport {
             List<GroupId> owners,
             BackupManifest manifest,
             MetadataRestore metadata) {
-        String refusal =
-                manifest.refusal(
-                        BackupManifest.formatsAt(target.state().view().version(), target.formats()),
-                        owners);
+        String refusal = manifest.refusal(BackupManifest.formatsOf(target.formats()), owners);
         if (refusal != null) {
             throw new WholeState.Failed(refusal);
         }
         if (manifest.formats().contains(ExportRequest.ENTITIES)
                 || (!manifest.isOfStore() && target.isStore())) {
-            requireEntities(target, manifest);
+            requireEntities(manifest);
         }
         target.requireEmpty(owners);
         // the keys of the store do not depend on a catalog
@@ -138,10 +122,7 @@ public final class ClusterImport {
         }
     }
 
-    private static void requireEntities(ClusterExport target, BackupManifest manifest) {
-        if (!ClusterFeature.ENTITIES.isIn(target.state().view().version())) {
-            throw new WholeState.Failed("entities need cluster version 5: see `quorate upgrade`");
-        }
+    private static void requireEntities(BackupManifest manifest) {
         if (!manifest.undivided().isEmpty()) {
             throw new WholeState.Failed(
                     "the backup has a service's state as a whole, which cannot become entities:"

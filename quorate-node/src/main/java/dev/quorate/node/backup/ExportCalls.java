@@ -9,7 +9,6 @@ import dev.quorate.node.WholeState;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.read.GroupQuery;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import java.time.Duration;
 import java.util.List;
@@ -79,13 +78,7 @@ record ExportCalls(
                     case Outcome.Applied applied -> applied.result();
                     case Outcome.Rejected refused
                             when refused.code() == Outcome.Code.QUERY_FAILED ->
-                            throw new BackupFailed(
-                                    refused.sentence()
-                                            + (!ClusterFeature.APPLICATION_BACKUPS.isIn(
-                                                            state.view().version())
-                                                    ? ". Backups of applications need cluster"
-                                                            + " version 4: see `quorate upgrade`"
-                                                    : ""));
+                            throw new BackupFailed(refused.sentence());
                     case Outcome.Rejected refused ->
                             throw new WholeState.Failed(
                                     group + " did not answer: " + refused.sentence());

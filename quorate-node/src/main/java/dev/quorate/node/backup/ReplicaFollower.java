@@ -11,7 +11,6 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.WholeState;
 import dev.quorate.query.Round;
 import dev.quorate.read.RecordedQuery;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
@@ -27,8 +26,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Reads changes from the recordings that all replicas keep from cluster version 4 on. Its only
-/// position is a log time, so any node can continue where another has stopped.
+/// Reads changes from the recordings that all replicas keep. Its only position is a log time, so
+/// any node can continue where another has stopped.
 public final class ReplicaFollower implements ChangeSource {
     private final ArchiveClient groups;
     private final WholeState state;
@@ -49,19 +48,17 @@ public final class ReplicaFollower implements ChangeSource {
     private final HeldPages held;
     private long untilMicros;
 
-    /// Whether the cluster version allows markers and evictions.
+    /// Whether its ticks add markers, which allow evictions.
     private boolean isMarked;
 
     private boolean isHeldBack;
 
     /// Limits of a follower.
     ///
-    /// @param bytesMax half of the memory for the changes that are held here, before cluster
-    ///   version 6
+    /// @param bytesMax half of the memory for the changes that are held here, without markers
     /// @param replicaWait how long to wait for a replica that has the changes which the others lack
     /// @param recordedBytesMax size of the recordings of a node
-    /// @param roundBytes how much a round reads of a backlog, if that lets it advance; 0 for all,
-    ///   as before cluster version 5
+    /// @param roundBytes how much a round reads of a backlog, if that lets it advance; 0 for all
     public record Bounds(
             long bytesMax, Duration replicaWait, long recordedBytesMax, long roundBytes) {
         /// For rounds that read all that the replicas have recorded.
@@ -112,8 +109,7 @@ public final class ReplicaFollower implements ChangeSource {
         long nowMicros = state.nowMicros();
         MetadataView before = state.view();
         follow(before);
-        isMarked |=
-                bounds.roundBytes() > 0 && ClusterFeature.ARCHIVE_HISTORIES.isIn(before.version());
+        isMarked |= bounds.roundBytes() > 0;
         ArchiveTick.Kind kind = isMarked ? ArchiveTick.Kind.MARKED : ArchiveTick.Kind.PLAIN;
         Map<GroupId, Long> ticked =
                 groups.tick(
@@ -156,9 +152,7 @@ public final class ReplicaFollower implements ChangeSource {
                 /* isLast= */ false,
                 mayPrecedeBackup,
                 drained(view),
-                ClusterFeature.ARCHIVE_HISTORIES.isIn(view.version())
-                        ? new Coverage(covered, marks, extent.overflows())
-                        : null);
+                new Coverage(covered, marks, extent.overflows()));
     }
 
     /// The next few changes of the last round's last moment, if it has an overflow; none after the

@@ -8,7 +8,6 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Scheduler;
 import dev.quorate.read.RecordedQuery;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
 import dev.quorate.types.NodeId;
@@ -24,7 +23,7 @@ public record ReplicaQueries(
     /// Blocks.
     public ArchiveHeartbeat heartbeat(MetadataView view) {
         List<GroupId> all = ReplicaFollower.dataGroups(view);
-        if (all.isEmpty() || !ClusterFeature.ARCHIVE_HISTORIES.isIn(view.version())) {
+        if (all.isEmpty()) {
             return ArchiveHeartbeat.NONE;
         }
         List<NodeId> replicas =

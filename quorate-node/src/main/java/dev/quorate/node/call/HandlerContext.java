@@ -19,11 +19,6 @@ public interface HandlerContext {
                 }
 
                 @Override
-                public boolean hasTaskScheduling() {
-                    return false;
-                }
-
-                @Override
                 public String whySuspended() {
                     return "its node is starting";
                 }
@@ -31,16 +26,6 @@ public interface HandlerContext {
 
     /// Whether every node has a version of a type. Asking requests its activation (rule E10).
     default boolean isActive(String type, int version) {
-        return true;
-    }
-
-    /// Whether the cluster version has [dev.quorate.types.ClusterFeature#ENTITY_EFFECTS].
-    default boolean hasEffects() {
-        return true;
-    }
-
-    /// Whether the cluster version has [dev.quorate.types.ClusterFeature#TASK_SCHEDULING].
-    default boolean hasTaskScheduling() {
         return true;
     }
 

@@ -13,7 +13,6 @@ import dev.quorate.node.json.ShapeFacts;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.PrintableText;
 import java.io.ByteArrayInputStream;
@@ -228,7 +227,7 @@ public final class ProgramShapes {
     /// part that the shape lacks.
     MetadataEntry withShape(MetadataView view, String type, int version, MetadataEntry activation) {
         Bytes content =
-                own.containsKey(type) && ClusterFeature.ENTITY_EFFECTS.isIn(view.version())
+                own.containsKey(type)
                         ? nextContent(
                                 view,
                                 keyOf(type),
@@ -258,9 +257,6 @@ public final class ProgramShapes {
     /// version of it is activated.
     List<MetadataEntry> updates(MetadataView view) {
         List<MetadataEntry> entries = new ArrayList<>();
-        if (!ClusterFeature.ENTITY_EFFECTS.isIn(view.version())) {
-            return entries;
-        }
         ServiceVersions versions = new ServiceVersions(view);
         for (String type : own.keySet()) {
             int active = versions.active(type);

@@ -109,7 +109,7 @@ public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable
     }
 
     private Bytes encode(String key, C command, int version) {
-        int field = DataVersion.of(version, cluster.version());
+        int field = DataVersion.of(version);
         Codec<C> codec = DataVersion.codec(service.commands(), field);
         Bytes payload = verified(codec, command);
         return new ServiceRequest(service.name(), Unicode.require(key, "a key"), payload)

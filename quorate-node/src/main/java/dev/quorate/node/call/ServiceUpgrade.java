@@ -12,6 +12,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.ServiceVersions;
+import dev.quorate.metadata.Upgrade;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
@@ -19,7 +20,7 @@ import dev.quorate.node.directory.StartRefused;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.service.ServiceHost;
 import dev.quorate.types.Backoff;
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -127,16 +128,6 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         @Override
         public boolean isActive(String type, int version) {
             return admits(new Need(type, version, /* isWrite= */ true));
-        }
-
-        @Override
-        public boolean hasEffects() {
-            return ClusterFeature.ENTITY_EFFECTS.isIn(zero.view().version());
-        }
-
-        @Override
-        public boolean hasTaskScheduling() {
-            return ClusterFeature.TASK_SCHEDULING.isIn(zero.view().version());
         }
 
         @Override
@@ -248,7 +239,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     /// Whether the node may register its start: other nodes then see which services it lacks.
     public synchronized boolean isAnnounced() {
         MetadataView view = zero.view();
-        return !ClusterFeature.SERVICE_VERSIONS.isIn(view.version())
+        return !ClusterVersion.isServed(view.version())
                 || ((refusals >= REFUSALS_MAX || announcements(view).isEmpty())
                         && checkShapes(view)
                         && hasStoredShapes());
@@ -352,9 +343,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         if (!showsThisStart(view)) {
             return false;
         }
-        if (ClusterFeature.SERVICE_VERSIONS.isIn(view.version())) {
-            want(need);
-        }
+        want(need);
         // a service must stay usable while group 0 cannot record anything
         return isFirstVersion;
     }
@@ -370,7 +359,6 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         }
         MetadataView view = zero.view();
         return new ServiceVersions(view).isUsed(need.service(), 1)
-                || !ClusterFeature.ENTITY_EFFECTS.isIn(view.version())
                 || scheduler.nanos()
                                 - firstWrites.computeIfAbsent(
                                         need.service(), _ -> scheduler.nanos())
@@ -418,7 +406,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
             entries.addAll(shapes.updates(view));
         }
         boolean hasEntries = !closed && !entries.isEmpty();
-        if (hasEntries && ClusterFeature.SERVICE_VERSIONS.isIn(view.version())) {
+        if (hasEntries && ClusterVersion.isServed(view.version())) {
             propose(entries.getFirst());
         }
         if (hasEntries || isHolding || (shapeRefusal == null && !closed)) {
@@ -515,13 +503,15 @@ public final class ServiceUpgrade implements ClientNode.Versions {
             return role.rejection();
         }
         MetadataView view = zero.view();
+        Outcome.Rejected tooOld = Upgrade.rejection(view);
+        if (tooOld != null) {
+            return tooOld;
+        }
         List<NodeId> lacking = new ServiceVersions(view).lacking(need.service(), need.version());
         boolean isFirstVersion = need.version() == 1;
         Outcome.Code code = Outcome.Code.UNSUPPORTED;
         String why;
-        if (!isFirstVersion && !ClusterFeature.SERVICE_VERSIONS.isIn(view.version())) {
-            why = "the cluster is below version 4: finalize its upgrade";
-        } else if (!lacking.isEmpty()) {
+        if (!lacking.isEmpty()) {
             why = lacking + " do not have it: upgrade or remove these nodes";
         } else if (isFirstVersion) {
             code = closed ? Outcome.Code.STOPPING : Outcome.Code.NO_LEADER;

@@ -199,7 +199,7 @@ final class ShapeComparison {
         }
         SortedMap<String, Shape> parts = facts.merged(this::isActive);
         SortedMap<String, Shape> more = new TreeMap<>();
-        // a part is stored where 0.3.0 expects it
+        // a part stays where the stored shapes of 0.3.0 have it
         compareParts(path, facts)
                 .forEach((name, part) ->
                         (own.parts().containsKey(name)

@@ -18,7 +18,6 @@ import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ReplicaQueries;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.node.objects.TargetAddress;
-import dev.quorate.types.ClusterFeature;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -157,9 +156,9 @@ public final class ArchiveFeed {
         if (!view.founded()) {
             throw new IOException("this node has not loaded the cluster's settings yet");
         }
-        if (plan == null || !ClusterFeature.ARCHIVE_SEGMENTS.isIn(view.version())) {
+        if (plan == null) {
             throw new Off(
-                    "the change feed needs the archive of changes, and cluster version 5: run"
+                    "the change feed needs the archive of changes: run"
                             + " `quorate backup DIRECTORY --continuous`");
         }
         FeedCursor cached = take(nameOf(plan, view, position));
@@ -193,12 +192,11 @@ public final class ArchiveFeed {
         ChangeDecoder decoder =
                 Decoders.FOUND.orElseThrow(
                         () -> new Off("only the store and entities have a change feed"));
-        boolean namesHistory = ClusterFeature.ARCHIVE_HISTORIES.isIn(view.version());
+
         if (parsed == null) {
-            FeedPosition first = first(catalog, plan, view, position);
-            parsed = namesHistory ? first : first.in(0);
+            parsed = first(catalog, plan, view, position);
         }
-        return new FeedCursor(catalog, decoder, parsed, namesHistory, pieceBytes);
+        return new FeedCursor(catalog, decoder, parsed, pieceBytes);
     }
 
     private static FeedPosition first(

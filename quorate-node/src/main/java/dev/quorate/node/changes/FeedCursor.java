@@ -38,7 +38,6 @@ final class FeedCursor {
     private final BackupCatalog catalog;
     private final ChangeDecoder decoder;
     private final SegmentReader segments;
-    private final boolean namesHistory;
     private FeedPosition position;
     private @Nullable FeedSnapshot snapshot;
 
@@ -54,17 +53,11 @@ final class FeedCursor {
     private boolean lacksPredecessor;
     private boolean isUndone;
 
-    /// @param namesHistory whether the cluster version allows that in positions
     FeedCursor(
-            BackupCatalog catalog,
-            ChangeDecoder decoder,
-            FeedPosition position,
-            boolean namesHistory,
-            int pieceBytes) {
+            BackupCatalog catalog, ChangeDecoder decoder, FeedPosition position, int pieceBytes) {
         this.catalog = catalog;
         this.decoder = decoder;
         this.position = position;
-        this.namesHistory = namesHistory;
         this.pieceBytes = pieceBytes;
         needsPredecessor = !position.isInSnapshot();
         segments =
@@ -166,7 +159,7 @@ final class FeedCursor {
                             + " was undone: the cluster and its archive have returned to an earlier"
                             + " state");
         }
-        if (namesHistory && segments.history() != 0) {
+        if (segments.history() != 0) {
             position = position.in(segments.history());
         }
         if (segment != null) {

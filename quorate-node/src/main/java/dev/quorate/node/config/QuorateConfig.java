@@ -50,7 +50,6 @@ public record QuorateConfig(
 
     private static final long BULK_RATE_MIN = 1 << 20;
 
-
     /// Settings of the links.
     ///
     /// @param listen `host:port` for peers; empty on a node without links
@@ -160,7 +159,6 @@ public record QuorateConfig(
             int redisClientsMax,
             ReadLevel reads) {
         private static final int CLIENTS_MAX = 1_000;
-
 
         /// Settings without TLS.
         public Doors(

@@ -73,7 +73,7 @@ public final class Catalog {
     }
 
     /// Applies a change only if the catalog has none after an index: of several clients that have
-    /// read the same catalog, one succeeds. Needs cluster version 4.
+    /// read the same catalog, one succeeds.
     ///
     /// @param seen index up to which the caller has applied the catalog, such as that of its last
     ///   change

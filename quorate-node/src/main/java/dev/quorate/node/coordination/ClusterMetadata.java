@@ -11,7 +11,6 @@ import dev.quorate.query.Formats;
 import dev.quorate.query.NodeOperation;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Backoff;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -114,17 +113,13 @@ public final class ClusterMetadata {
     }
 
     /// The nodes that do not confirm within two seconds that they have applied an index. That
-    /// includes nodes that are down, have no applier yet, or do not support cluster version 5.
+    /// includes nodes that are down, or have no applier yet.
     public List<NodeId> nodesBehind(long index) {
         List<NodeInfo> members =
                 view().topology().nodes().stream()
                         .filter(node -> node.state() != NodeState.DECOMMISSIONED)
                         .toList();
-        List<NodeId> asked =
-                members.stream()
-                        .filter(node -> ClusterFeature.APPLIER_PROBES.isIn(node.wire().max()))
-                        .map(NodeInfo::id)
-                        .toList();
+        List<NodeId> asked = members.stream().map(NodeInfo::id).toList();
         Map<NodeId, Long> replies =
                 queries == null ? Map.of() : queries.within(REPLY).callEach(asked, probe, index);
         return members.stream()

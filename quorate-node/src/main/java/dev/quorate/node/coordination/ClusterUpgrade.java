@@ -41,7 +41,7 @@ public final class ClusterUpgrade {
         return new Progress(
                 view.version(),
                 Upgrade.reachable(view),
-                Upgrade.MANUAL.equals(view.settings().get(ClusterSettings.UPGRADE_FINALIZE)),
+                Upgrade.isManual(view),
                 view.topology().nodes().stream()
                         .filter(node -> node.state() != NodeState.DECOMMISSIONED)
                         .map(node -> new Support(node.id(), node.wire().min(), node.wire().max()))

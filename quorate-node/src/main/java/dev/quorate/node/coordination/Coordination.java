@@ -81,7 +81,7 @@ public final class Coordination implements Locks, AutoCloseable {
     }
 
     /// Takes a lock for a fixed time of up to 366 days, without waiting. It outlasts this node.
-    /// Timed locks have their own names. Needs cluster version 5.
+    /// Timed locks have their own names.
     ///
     /// @return empty if it is held
     @Override

@@ -1,7 +1,6 @@
 package dev.quorate.node.coordination;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.check.CheckEntry;
 import dev.quorate.check.CheckRecord;
 import dev.quorate.check.CheckTable;
 import dev.quorate.check.Mismatch;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Compares the replicas of the data groups, and repairs them (`docs/operations/check.md`). The
 /// groups' leaders do the work, also if this node stops. Requests block; they throw a
 /// [dev.quorate.node.RejectedException] or an [dev.quorate.node.UnknownException] if group 0
-/// refuses or does not reply, or before cluster version 4. Thread-safe.
+/// refuses or does not reply. Thread-safe.
 ///
 /// ```java
 /// ReplicaChecks checks = node.checks();
@@ -151,12 +150,6 @@ public final class ReplicaChecks {
             throw refused(
                     Outcome.Code.NO_LEADER,
                     "group 0 does not reply; start a majority of its nodes");
-        }
-        if (view.version() < CheckEntry.VERSION) {
-            throw refused(
-                    Outcome.Code.UNSUPPORTED,
-                    "replicas are compared from cluster version %d on, and the cluster is at %d; upgrade all nodes and finalize the upgrade"
-                            .formatted(CheckEntry.VERSION, view.version()));
         }
         return new CheckTable(view);
     }

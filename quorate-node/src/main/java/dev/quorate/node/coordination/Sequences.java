@@ -47,7 +47,6 @@ public final class Sequences {
 
     /// Removes a sequence, if it exists, and frees its part of the quota. Its numbers are not given
     /// out again: a later sequence of that name begins above them, and one of another name may.
-    /// Needs cluster version 5.
     public void drop(String sequence) {
         var _ = metadata.call(new CoordinationCall.Drop(sequence));
     }

@@ -3,7 +3,6 @@ package dev.quorate.node.coordination;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.metadata.Leftovers;
-import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataEntry.SetClusterSetting;
 import dev.quorate.metadata.MetadataView;
@@ -14,7 +13,6 @@ import dev.quorate.metadata.SettingVersions;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.identity.GroupZero;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.Unicode;
 import java.time.Duration;
 import java.util.Map;
@@ -90,9 +88,7 @@ public final class SharedSettings {
         MetadataClient call = metadata.forOneCall();
         makeRoom(call, name);
         SetClusterSetting change = new SetClusterSetting(name, value);
-        if (ClusterFeature.GUARDED_SETTINGS.isIn(call.view().version())
-                && !name.isEmpty()
-                && name.length() <= RegistryKey.TEXT_LENGTH_MAX) {
+        if (!name.isEmpty() && name.length() <= RegistryKey.TEXT_LENGTH_MAX) {
             try {
                 long _ = call.commit(SettingVersions.versioned(change, RegistryChange.ANY));
                 return;
@@ -122,8 +118,7 @@ public final class SharedSettings {
     /// Changes a setting if it still has a certain value. Blocks until this node has the new value.
     ///
     /// The comparison uses the current value in group 0. If several nodes replace the same value at
-    /// the same time, one of them succeeds. Before cluster version 5, a [#set] at that very moment
-    /// may go unnoticed.
+    /// the same time, one of them succeeds.
     ///
     /// @param before the value that the change is based on; empty for a setting that was never set
     /// @return false if the setting has another value, which this node has then
@@ -159,18 +154,12 @@ public final class SharedSettings {
         }
         makeRoom(call, name);
         long seen = SettingVersions.of(name, view);
-        if (seen == RegistryChange.ABSENT
-                && !before.isEmpty()
-                && ClusterFeature.GUARDED_SETTINGS.isIn(view.version())) {
+        if (seen == RegistryChange.ABSENT && !before.isEmpty()) {
             // "absent" would also match after the setting was deleted and dropped meanwhile
             long _ = call.commit(SettingVersions.renewal(name, RegistryChange.ANY));
             return replace(call, name, before, after, premise);
         }
         MetadataEntry change = SettingVersions.versioned(new SetClusterSetting(name, after), seen);
-        if (MetadataCodec.versionOf(change) > view.version()) {
-            long _ = call.commit(new SetClusterSetting(name, after));
-            return true;
-        }
         try {
             long _ = call.commit(change);
             return true;

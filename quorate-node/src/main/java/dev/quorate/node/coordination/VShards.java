@@ -8,7 +8,6 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.SettingVersions;
-import dev.quorate.metadata.Upgrade;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.metadata.VShardMoves;
 import dev.quorate.node.RejectedException;
@@ -21,7 +20,6 @@ import dev.quorate.placement.PlacementConstraints;
 import dev.quorate.placement.Rebalancer;
 import dev.quorate.placement.ReplicationFactor;
 import dev.quorate.placement.WhatIf;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -97,21 +95,15 @@ public final class VShards {
             }
         }
         if (!moves.isEmpty()) {
-            sources.forEach((source, from) -> explain(view, moves, from, source, target));
+            sources.forEach((source, from) -> explain(moves, from, source, target));
             metadata.commit(new MetadataEntry.Batch(moves));
         }
     }
 
-    /// Adds the reason for moves, if the cluster's version allows it.
+    /// Adds the reason for moves.
     private static void explain(
-            MetadataView view,
-            List<MetadataEntry> entries,
-            List<VShardId> vshards,
-            GroupId source,
-            GroupId target) {
-        if (view.version() >= Decision.VERSION) {
-            entries.add(Decision.onVShards(vshards, source, target, BY_REQUEST));
-        }
+            List<MetadataEntry> entries, List<VShardId> vshards, GroupId source, GroupId target) {
+        entries.add(Decision.onVShards(vshards, source, target, BY_REQUEST));
     }
 
     /// Whether the cluster keeps all vShards in one group, or is moving them there.
@@ -264,11 +256,6 @@ public final class VShards {
     /// @throws IllegalArgumentException if they are invalid, or too few nodes satisfy them
     public void constrain(@Nullable GroupId group, String conditions) {
         MetadataView view = metadata.current();
-        if (Upgrade.reachable(view) < PlacementConstraints.VERSION) {
-            throw new IllegalArgumentException(
-                    "Some nodes have an older build, which ignores constraints. Upgrade them"
-                            + " first.");
-        }
         new PlacementConstraints(view).verify(group, conditions);
         if (group != null && !conditions.isBlank()) {
             endCompactness("an operator has constrained " + group);
@@ -285,11 +272,6 @@ public final class VShards {
     /// @throws IllegalArgumentException if they are invalid, or no node satisfies them
     public void preferLeaders(String conditions) {
         MetadataView view = metadata.current();
-        if (!ClusterFeature.LEADER_PREFERENCE.isIn(Upgrade.reachable(view))) {
-            throw new IllegalArgumentException(
-                    "Some nodes have an older build, which ignores conditions on leaders. Upgrade"
-                            + " them first.");
-        }
         new PlacementConstraints(view).verifyLeaders(conditions);
         metadata.commit(
                 new MetadataEntry.SetClusterSetting(ClusterSettings.LEADERS, conditions.strip()));

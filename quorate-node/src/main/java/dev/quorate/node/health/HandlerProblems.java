@@ -1,7 +1,6 @@
 package dev.quorate.node.health;
 
 import dev.quorate.entity.wire.HandlerReport;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.PrintableText;
 import dev.quorate.types.RedactableText;
@@ -42,7 +41,7 @@ final class HandlerProblems {
                         .sorted()
                         .toList();
         if (!replaying.isEmpty() && !hasUnfit) {
-            all.add(replayed(replaying, evidence.metadata().version()));
+            all.add(replayed(replaying));
         }
         return all;
     }
@@ -90,15 +89,12 @@ final class HandlerProblems {
                     + " and your earlier handlers, and change them once this problem has ended.");
     }
 
-    private static Problem replayed(List<NodeId> nodes, int clusterVersion) {
+    private static Problem replayed(List<NodeId> nodes) {
         return Problem.Kind.HANDLERS_REPLAYED.warning(
                 "cluster",
                 "The handlers of entities must not change yet: logs on %s have messages that a replica may run again."
                         .formatted(Evidence.names(nodes)),
-                ClusterFeature.ENTITY_EFFECTS.isIn(clusterVersion)
-                        ? "Keep all nodes running with their present handlers; this ends within a"
-                                + " minute."
-                        : "Upgrade all nodes with unchanged handlers, and finalize the upgrade; see"
-                                + " `quorate upgrade`.");
+                "Keep all nodes running with their present handlers; this ends within a"
+                        + " minute.");
     }
 }

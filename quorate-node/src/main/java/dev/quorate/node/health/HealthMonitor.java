@@ -3,6 +3,7 @@ package dev.quorate.node.health;
 import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
+import dev.quorate.metadata.Upgrade;
 import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Json;
@@ -15,7 +16,6 @@ import dev.quorate.query.Formats;
 import dev.quorate.query.NodeOperation;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
@@ -87,7 +87,6 @@ public final class HealthMonitor {
             return Format.REPORTS.encode(report(samples.get()));
         }
     }
-
 
     /// Creates the monitor of a node whose queries have started.
     ///
@@ -262,6 +261,10 @@ public final class HealthMonitor {
         if (!sample.whyYields().isEmpty()) {
             return sample.whyYields();
         }
+        String tooOld = Upgrade.whyNotServed(sample.metadata()); // O1
+        if (!tooOld.isEmpty()) {
+            return tooOld;
+        }
         HandlerReport program = handlers.get();
         if (program != null && !program.whyUnfit().isEmpty()) {
             return program.whyUnfit();
@@ -285,13 +288,6 @@ public final class HealthMonitor {
     /// one does not answer.
     public StopVerdict safeToStop() {
         MetadataView metadata = samples.get().metadata();
-        if (!ClusterFeature.QUERIES.isIn(cluster.version())
-                && metadata.topology().nodes().size() > 1) {
-            return new StopVerdict(
-                    "nodes report their replicas only from cluster version 4 on; check"
-                            + " /health/ready of the other nodes instead",
-                    false);
-        }
         return Probes.safeToStop(cluster.view().self(), metadata, problems(STOP_AGE_MAX).reports());
     }
 
@@ -315,7 +311,7 @@ public final class HealthMonitor {
                         .filter(node -> !node.equals(self) && !before.unreachable().contains(node))
                         .toList();
         List<HealthReport> reports = new ArrayList<>();
-        if (nodes.isEmpty() || !ClusterFeature.QUERIES.isIn(cluster.version())) {
+        if (nodes.isEmpty()) {
             return reports;
         }
         try {

@@ -4,7 +4,6 @@ import dev.quorate.boundary.DamagedData;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.ServiceAlerts;
 import dev.quorate.node.health.Problem.Kind;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.RedactableText;
@@ -61,8 +60,7 @@ final class NodeProblems {
                                         "Start it, or repair its network. If it will not return and all groups have a quorum, run `quorate nodes remove %d` and join a new node."
                                                 .formatted(id.value()))
                                 .begunAt(evidence.since(Symptoms.Kind.UNREACHABLE, id.value())));
-            } else if (!evidence.hasAnswered(id)
-                    && ClusterFeature.QUERIES.isIn(evidence.metadata().version())) {
+            } else if (!evidence.hasAnswered(id)) {
                 all.add(
                         Kind.NODE_SILENT.warning(
                                 id,

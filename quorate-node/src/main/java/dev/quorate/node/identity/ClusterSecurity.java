@@ -191,7 +191,7 @@ public final class ClusterSecurity implements AutoCloseable {
     }
 
     /// Replaces this node's key, without interrupting its links. Returns after some seconds, when
-    /// the old key is no longer pinned. Needs cluster version 5, and all nodes must run.
+    /// the old key is no longer pinned. All nodes must run.
     ///
     /// @throws SecurityRefused if the node keeps its key, or the rotation has not ended in two
     ///   minutes

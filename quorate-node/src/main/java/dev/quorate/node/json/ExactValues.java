@@ -264,7 +264,7 @@ public final class ExactValues extends BeanDeserializerModifier {
             return super.getNullValue(context);
         }
 
-        /// An older client omits the fields that were added since.
+        /// A client with an older program omits the fields that were added since.
         @Override
         public Object getAbsentValue(DeserializationContext context) throws JsonMappingException {
             return getDelegatee().getAbsentValue(context);

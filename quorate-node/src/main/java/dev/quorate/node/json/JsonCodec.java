@@ -14,10 +14,10 @@ import dev.quorate.mapping.MappedClass;
 import dev.quorate.mapping.RenamedFields;
 import dev.quorate.mapping.ValueComparison;
 import dev.quorate.message.JsonSurrogates;
+import dev.quorate.olddata.PastFeature;
 import dev.quorate.service.Codec;
 import dev.quorate.service.UnknownField;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -312,7 +312,7 @@ record JsonCodec<T extends @Nullable Object>(
 
     @Override
     public Codec<T> inClusterVersion(int version) {
-        return ClusterFeature.EXACT_JSON.isIn(version) == (exactness.comparison() != null)
+        return PastFeature.EXACT_JSON.isIn(version) == (exactness.comparison() != null)
                 ? this
                 : exactness.counterpart().get();
     }

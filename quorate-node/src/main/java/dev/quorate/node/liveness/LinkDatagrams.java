@@ -3,8 +3,6 @@ package dev.quorate.node.liveness;
 import dev.quorate.transport.Links;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
-import dev.quorate.wire.FrameType;
 import dev.quorate.wire.PeerCodec;
 import dev.quorate.wire.PeerMessage;
 import java.nio.ByteBuffer;
@@ -26,8 +24,7 @@ public final class LinkDatagrams implements Datagrams {
 
     @Override
     public void send(NodeId to, ByteBuffer datagram) {
-        FeatureSet theirs = links.features(to);
-        if (theirs == null || !theirs.allows(FrameType.GOSSIP)) {
+        if (!links.isLinked(to)) {
             return;
         }
         PeerMessage.Gossip message =

@@ -8,7 +8,6 @@ import dev.quorate.metadata.ServiceAlerts.Level;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.ServiceSizes;
 import dev.quorate.node.identity.GroupZero;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -121,11 +120,7 @@ public final class ServiceBudget {
             pollsUntilRetry = RETRY_POLLS;
             var _ = zero.submit(MetadataCodec.encode(entry), PROPOSAL);
         }
-        // older nodes cannot tell a delete from other writes
-        full =
-                !ClusterFeature.RESOURCE_ALERTS.isIn(alerts.view().version())
-                        ? Map.of()
-                        : excesses(alerts);
+        full = excesses(alerts);
     }
 
     private Map<String, Excess> excesses(ServiceAlerts alerts) {

@@ -5,12 +5,10 @@ import dev.quorate.transport.LinkStats;
 import dev.quorate.transport.Links;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// The links of a node without a links address: sends nothing and has no peers.
 public final class DisabledLinks implements Links {
@@ -26,8 +24,8 @@ public final class DisabledLinks implements Links {
     public void journalReached(JournalPosition journal) {}
 
     @Override
-    public @Nullable FeatureSet features(NodeId peer) {
-        return null;
+    public boolean isLinked(NodeId peer) {
+        return false;
     }
 
     @Override

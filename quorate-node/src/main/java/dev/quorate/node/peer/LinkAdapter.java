@@ -13,7 +13,6 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.AnswerParts;
-import dev.quorate.wire.FeatureSet;
 import dev.quorate.wire.FrameType;
 import dev.quorate.wire.MalformedFrame;
 import dev.quorate.wire.PeerCodec;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class LinkAdapter implements Links.Listener {
     private final Mailbox mailbox;
     private final TraceLog log;
-    private final FeatureSet understood;
     private final AtomicLong received = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
     private final AtomicLong malformed = new AtomicLong();
@@ -51,11 +49,9 @@ public final class LinkAdapter implements Links.Listener {
 
     private record RefusedType(NodeId peer, int type) {}
 
-    /// @param understood features that this node has announced to its peers
-    public LinkAdapter(Mailbox mailbox, TraceLog log, FeatureSet understood) {
+    public LinkAdapter(Mailbox mailbox, TraceLog log) {
         this.mailbox = mailbox;
         this.log = log;
-        this.understood = understood;
     }
 
     /// Sets the links for refusals of frames; before this call, none is sent.
@@ -153,7 +149,7 @@ public final class LinkAdapter implements Links.Listener {
         int bytes = frame.remaining();
         try {
             received.getAndIncrement();
-            PeerMessage message = PeerCodec.decode(frame, understood);
+            PeerMessage message = PeerCodec.decode(frame);
             if (message instanceof PeerMessage.Refusal(int type, Outcome.Rejected why)) {
                 log.refused("our frames of type " + type + " by " + from + ": " + why.sentence());
             } else if (message instanceof PeerMessage.Gossip(Bytes datagram)) {
@@ -213,8 +209,7 @@ public final class LinkAdapter implements Links.Listener {
     private void refuse(NodeId to, ByteBuffer frame, MalformedFrame why) {
         PeerMessage refusal = PeerCodec.refusal(frame, why);
         Links open = links;
-        FeatureSet theirs = open == null ? null : open.features(to);
-        if (refusal == null || open == null || theirs == null) {
+        if (refusal == null || open == null || !open.isLinked(to)) {
             return;
         }
         boolean sentBefore =
@@ -227,8 +222,7 @@ public final class LinkAdapter implements Links.Listener {
 
     private void send(NodeId to, PeerMessage message) {
         Links open = links;
-        FeatureSet theirs = open == null ? null : open.features(to);
-        if (open != null && theirs != null && theirs.allows(FrameType.of(message))) {
+        if (open != null && open.isLinked(to)) {
             ByteBuffer frame = ByteBuffer.allocate(PeerCodec.encodedBytes(message));
             PeerCodec.encode(message, frame);
             var _ = open.send(to, FrameType.lane(message, Links.LANES), frame.flip());

@@ -1,10 +1,12 @@
 package dev.quorate.node.peer;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.UnknownFields;
+import dev.quorate.metadata.Upgrade;
 import dev.quorate.node.address.Addresses;
 import dev.quorate.node.config.AnnouncedAddress;
 import dev.quorate.node.config.QuorateConfig;
@@ -37,6 +39,7 @@ public final class NodeRegistration {
     private final GroupZero groupZero;
     private final LaneQueue<MetadataView> news = new LaneQueue<>();
     private final SupervisedThread thread;
+    private String loggedCause = "";
     private volatile String staleStart = "";
     private volatile String refused = "";
     private volatile String otherRole = "";
@@ -81,12 +84,27 @@ public final class NodeRegistration {
 
     private void run() {
         while (!news.closed()) {
-            boolean registered = register(groupZero.view());
-            news.await(registered ? IDLE_NANOS : LOOK_NANOS);
+            boolean isDone = register(groupZero.view()) && isServed(groupZero.view());
+            news.await(isDone ? IDLE_NANOS : LOOK_NANOS);
             while (news.poll() != null) {
                 // only the newest view matters, and the next iteration reads it
             }
         }
+    }
+
+    /// Raises a version that this node cannot serve (rule O2). A leader that runs 0.4.0 does not,
+    /// in the manual mode, but would hand groups to this node.
+    private boolean isServed(MetadataView view) {
+        String cause = Upgrade.whyNotServed(view);
+        if (!cause.isEmpty() && !cause.equals(loggedCause)) {
+            LOG.warn("Node serves no clients, because {}", cause);
+        }
+        loggedCause = cause;
+        MetadataEntry.ClusterVersionBump raise = cause.isEmpty() ? null : Upgrade.next(view);
+        if (raise != null && groupZero.propose(raise) instanceof Outcome.Applied) {
+            LOG.info("Cluster version was raised from {} to {}", raise.from(), raise.to());
+        }
+        return cause.isEmpty();
     }
 
     /// @return whether group 0 has this start already

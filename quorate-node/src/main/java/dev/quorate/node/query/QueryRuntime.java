@@ -6,7 +6,6 @@ import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.transport.Links;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import dev.quorate.wire.FrameType;
 import dev.quorate.wire.PeerCodec;
 import dev.quorate.wire.PeerMessage;
@@ -65,16 +64,9 @@ public final class QueryRuntime implements QueryPorts.Peers, AutoCloseable {
 
     @Override
     public Outcome.@Nullable Rejected refusal(NodeId peer) {
-        FeatureSet theirs = links.features(peer);
-        if (theirs == null) {
-            return QueryFailure.lost("there is no link to " + peer).outcome();
-        }
-        return theirs.allows(FrameType.QUERY)
+        return links.isLinked(peer)
                 ? null
-                : QueryFailure.permanent(
-                                Outcome.Code.UNSUPPORTED,
-                                peer + " runs a release without queries; upgrade it")
-                        .outcome();
+                : QueryFailure.lost("there is no link to " + peer).outcome();
     }
 
     @Override

@@ -12,7 +12,6 @@ import dev.quorate.query.Receipt;
 import dev.quorate.read.ViewRequest;
 import dev.quorate.service.Codec;
 import dev.quorate.types.BytesReader;
-import dev.quorate.types.ClusterFeature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,9 +51,6 @@ public final class ValidatedOpen {
     /// @throws QueryFailure `UNSUPPORTED` if the query demands one moment of machines that have no
     ///   transactions
     public RunningQuery.@Nullable Scattered open(long untilNanos) {
-        if (!ClusterFeature.VALIDATED_CUTS.isIn(query.host.metadata().version())) {
-            return null;
-        }
         // one view of a whole group is always a cut
         for (boolean mayDivide = true; ; mayDivide = false) {
             RunningQuery.Scattered opened =

@@ -10,7 +10,6 @@ import dev.quorate.query.QueryFailure;
 import dev.quorate.query.Receipt;
 import dev.quorate.read.ViewRequest;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
@@ -167,9 +166,7 @@ final class ViewsTask extends QueryTask {
     }
 
     private Bytes settledGroups() {
-        return ClusterFeature.VALIDATED_CUTS.isIn(host.metadata().version())
-                ? ValidatedOpen.SETTLED_GROUPS.encode(settled)
-                : Bytes.EMPTY;
+        return ValidatedOpen.SETTLED_GROUPS.encode(settled);
     }
 
     @Override

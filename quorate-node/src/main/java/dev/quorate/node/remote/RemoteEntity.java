@@ -128,7 +128,7 @@ final class RemoteEntity implements RemoteTarget {
                 .<Outcome>whenActive(
                         call.need(),
                         limit,
-                        left -> send.apply(call.request().encode(caller, cluster.version()), left),
+                        left -> send.apply(call.request().encode(caller), left),
                         refusal -> refusal)
                 .thenApply(outcome -> replyOf(Outcomes.applied(outcome).result()));
     }
@@ -156,7 +156,7 @@ final class RemoteEntity implements RemoteTarget {
                         node.versions(),
                         call.need(),
                         ServiceRequests.vshardOf(message.key()),
-                        call.request().encode(caller, cluster.version()),
+                        call.request().encode(caller),
                         ReadLevel.LINEARIZABLE,
                         limit);
         return GivingUp.on(

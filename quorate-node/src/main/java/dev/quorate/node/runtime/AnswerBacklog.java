@@ -4,7 +4,6 @@ import dev.quorate.api.Outcome;
 import dev.quorate.transport.Links;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.AnswerParts;
-import dev.quorate.wire.FeatureSet;
 import dev.quorate.wire.FrameType;
 import dev.quorate.wire.PeerCodec;
 import dev.quorate.wire.PeerMessage;
@@ -53,12 +52,11 @@ final class AnswerBacklog {
 
     /// Queues a reply, or an error if its result cannot be delivered.
     void add(NodeId peer, Answer answer) {
-        FeatureSet features = links.features(peer);
-        if (features == null) {
+        if (!links.isLinked(peer)) {
             dropped++;
             return;
         }
-        Answer reply = deliverable(answer, features);
+        Answer reply = deliverable(answer);
         Iterator<? extends PeerMessage> frames =
                 !PeerCodec.fits(reply) && reply.outcome() instanceof Outcome.Applied whole
                         ? AnswerParts.split(reply.requestId(), whole)
@@ -69,25 +67,17 @@ final class AnswerBacklog {
         bytes += waiting.bytes;
     }
 
-    private Answer deliverable(Answer answer, FeatureSet features) {
-        if (!(answer.outcome() instanceof Outcome.Applied applied)) {
-            return answer;
+    private Answer deliverable(Answer answer) {
+        if (answer.outcome() instanceof Outcome.Applied applied
+                && bytes >= bytesMax
+                && applied.result().length() > OVERHEAD_BYTES) {
+            return new Answer(
+                    answer.requestId(),
+                    new Outcome.Unknown(
+                            "the result of %d bytes was dropped, because the leader has no memory for more unsent results: request fewer at a time, or send the request to the group's leader directly"
+                                    .formatted(applied.result().length())));
         }
-        String problem;
-        if (!PeerCodec.fits(answer) && !features.allows(FrameType.ANSWER_PART)) {
-            problem = "exceeds the maximum frame size: upgrade this node";
-        } else if (bytes >= bytesMax && applied.result().length() > OVERHEAD_BYTES) {
-            problem =
-                    "was dropped, because the leader has no memory for more unsent results: request"
-                            + " fewer at a time";
-        } else {
-            return answer;
-        }
-        return new Answer(
-                answer.requestId(),
-                new Outcome.Unknown(
-                        "the result of %d bytes %s, or send the request to the group's leader directly"
-                                .formatted(applied.result().length(), problem)));
+        return answer;
     }
 
     /// Whether new requests of a peer must be refused. The rest of the memory is for the results of
@@ -118,7 +108,7 @@ final class AnswerBacklog {
         Map<NodeId, Long> queued = new TreeMap<>();
         links.stats().forEach(link -> queued.put(link.peer(), link.queuedBytes()));
         peers.forEach((peer, replies) -> {
-            if (links.features(peer) == null) {
+            if (!links.isLinked(peer)) {
                 dropped += replies.size();
                 replies.forEach(reply -> bytes -= reply.bytes);
                 replies.clear();

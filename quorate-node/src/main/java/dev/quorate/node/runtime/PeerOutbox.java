@@ -6,7 +6,6 @@ import dev.quorate.core.NodeInput.NotSent;
 import dev.quorate.transport.Links;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import dev.quorate.wire.FrameType;
 import dev.quorate.wire.PeerCodec;
 import dev.quorate.wire.PeerMessage;
@@ -55,13 +54,6 @@ public final class PeerOutbox {
     void add(Send send) {
         PeerMessage message = send.message();
         FrameType type = FrameType.of(message);
-        if (type.gate() != null && !supports(send.to(), type)) {
-            dropped++;
-            if (type == FrameType.CLOCK_REQUEST && links.features(send.to()) != null) {
-                notSent.add(new NodeInput.ClockUnsupported(send.to()));
-            }
-            return;
-        }
         int bytes = PeerCodec.encodedBytes(message);
         if (bytes > ANSWER_BYTES_MAX && message instanceof Answer answer) {
             backlog.add(send.to(), answer);
@@ -135,7 +127,7 @@ public final class PeerOutbox {
             sent += slot.messages.size();
         } else {
 
-            boolean isLinked = links.features(peer) != null;
+            boolean isLinked = links.isLinked(peer);
             for (PeerMessage message : slot.messages) {
                 if (message instanceof Answer answer) {
                     backlog.add(peer, answer);
@@ -164,11 +156,6 @@ public final class PeerOutbox {
 
     boolean hasNotSent() {
         return !notSent.isEmpty();
-    }
-
-    private boolean supports(NodeId peer, FrameType type) {
-        FeatureSet theirs = links.features(peer);
-        return theirs != null && theirs.allows(type);
     }
 
     private static List<Slot> newSlots() {

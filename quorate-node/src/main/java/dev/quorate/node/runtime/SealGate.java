@@ -15,7 +15,7 @@ import dev.quorate.read.GroupQuery;
 import dev.quorate.read.RecordedQuery;
 import dev.quorate.session.GroupEntry;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,7 @@ public final class SealGate {
     private boolean isWaiting() {
         return isChecking
                 && zero.closed() == null
-                && ClusterFeature.STANDBYS.isIn(zero.view().version())
+                && ClusterVersion.isServed(zero.view().version())
                 && ArchiveSettings.isOn(zero.view());
     }
 

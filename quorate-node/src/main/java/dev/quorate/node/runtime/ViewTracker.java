@@ -11,7 +11,6 @@ import dev.quorate.service.WatchCursor;
 import dev.quorate.swim.Liveness;
 import dev.quorate.swim.Transition;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
@@ -88,10 +87,11 @@ public final class ViewTracker {
         return known == null ? 0 : epochOffset + known.routing().epochOf(vshard);
     }
 
-    /// The cluster version; the first one before the first view. Any thread.
+    /// The cluster version for new requests. Below the oldest that is served, they are refused
+    /// until the cluster has that one. Any thread.
     public int version() {
         MetadataView known = published;
-        return Math.max(ClusterVersion.V1, known == null ? 0 : known.version());
+        return Math.max(ClusterVersion.OLDEST_SERVED, known == null ? 0 : known.version());
     }
 
     public void metadataChanged(MetadataView after) {
@@ -208,11 +208,8 @@ public final class ViewTracker {
     }
 
     private long epochOffsetOf(MetadataView known) {
-        // a node of an earlier release would take the whole number for an epoch
-        return ClusterFeature.CLIENT_PROTOCOL_2.isIn(known.version())
-                ? WatchCursor.epochOffset(
-                        Hash64.of(Bytes.utf8(cluster + " " + ArchiveSettings.lineage(known))))
-                : 0;
+        return WatchCursor.epochOffset(
+                Hash64.of(Bytes.utf8(cluster + " " + ArchiveSettings.lineage(known))));
     }
 
     /// Why this node cannot serve all groups that it hosts; empty if it can.

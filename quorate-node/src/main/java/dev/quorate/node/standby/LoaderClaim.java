@@ -130,8 +130,7 @@ final class LoaderClaim {
     void requireReadable(BackupManifest stored) {
         StateRestore restore = host.restore();
         BackupManifest manifest = stored.withoutEntities(restore.retiredEntities());
-        MetadataView view = host.state().view();
-        List<String> own = BackupManifest.formatsAt(view.version(), host.formats());
+        List<String> own = BackupManifest.formatsOf(host.formats());
         if (manifest.refusal(own, List.of()) != null) {
             throw new NewerSource(
                     "the source uses "

@@ -14,7 +14,6 @@ import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ClusterImport;
 import dev.quorate.node.objects.TargetAddress;
-import dev.quorate.types.ClusterFeature;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -29,17 +28,11 @@ public record StandbyCommands(StandbyHost host) {
     /// The loader changes the state a few times per second.
     private static final int ATTEMPTS_MAX = 20;
 
-    static void requireVersion(MetadataView view) {
-        if (!ClusterFeature.STANDBYS.isIn(view.version())) {
-            throw new BackupFailed("standbys need cluster version 7: see `quorate upgrade`");
-        }
-    }
-
     /// Makes this empty cluster a standby. A repetition has no effect.
     public StandbyState follow(TargetAddress target) throws IOException {
         ClosedStates states = host.state().closedStates();
         MetadataView view = states.confirmedView();
-        requireVersion(view);
+
         if (ClosedState.in(view) instanceof StandbyState present) {
             if (TargetAddress.of(present.source().target()).equals(target)) {
                 return present;
@@ -110,7 +103,6 @@ public record StandbyCommands(StandbyHost host) {
             throw new BackupFailed(
                     catalog + " is not encrypted: if you expect that, leave out --key-file");
         }
-        base.backup().requireVersion(view.version());
         var _ = base.metadata().entries(view);
         return base;
     }

@@ -12,7 +12,6 @@ import dev.quorate.transaction.CoordinatorEffect;
 import dev.quorate.transaction.CoordinatorInput;
 import dev.quorate.transaction.CoordinatorInput.Begin;
 import dev.quorate.transaction.TransactionStatus;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import java.time.Duration;
@@ -102,9 +101,7 @@ public final class JobRunner implements TransactionRunner, CoordinatorListener {
                             "this node already runs "
                                     + JOBS_MAX
                                     + " transactions; try again later"));
-        } else if (request.mode() == TransactionJob.Mode.READ
-                && ClusterFeature.TRANSACTIONS.isIn(view.version())
-                && !owners.isEmpty()) {
+        } else if (request.mode() == TransactionJob.Mode.READ && !owners.isEmpty()) {
             Duration observeTime =
                     Collections.max(List.of(OBSERVE_TIMEOUT, deadline.dividedBy(OBSERVE_PART)));
             ObservedRun first =

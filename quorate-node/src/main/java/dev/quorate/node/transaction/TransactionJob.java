@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param firstSlot one of the locked slots; its group decides
 /// @param locks taken before the body runs. Keys only for a workspace that calls
-///   [SlotAccess#lockKey], from cluster version 5 on
+///   [SlotAccess#lockKey]
 /// @param firstReads queries of these slots whose replies come with the locks
 /// @param workspace creates the copy for a run. Jobs share a run only if they have the same
 ///   instance of this function, which must last as long as the node

@@ -22,9 +22,8 @@ public interface TransactionRunner {
     /// @return completes on the reactor thread, so dependent code must not block. It has the body's
     ///   result or exception once that is confirmed (rule R31); or it fails with a
     ///   `RejectedException` if nothing was written, and an `UnknownException` if that is not
-    ///   known. The code is `UNSUPPORTED` before cluster version 4 and for machines without
-    ///   transactions, and `INVALID` for more than 64 MiB of writes. Cancelling it withdraws a job
-    ///   that still waits
+    ///   known. The code is `UNSUPPORTED` for machines without transactions, and `INVALID` for more
+    ///   than 64 MiB of writes. Cancelling it withdraws a job that still waits
     <W extends Workspace, R extends @Nullable Object> CompletableFuture<R> run(
             TransactionJob<W, R> job);
 

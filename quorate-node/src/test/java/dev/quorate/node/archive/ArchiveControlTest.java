@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 /// Rule A2: otherwise a power failure or a change of the writer would leave a gap. Rule A4:
 /// otherwise the next backup would lack a change.
 class ArchiveControlTest {
+    private static final ChangeSource.Coverage NO_MARKS =
+            new ChangeSource.Coverage(List.of(), List.of(), false);
     private static final long HEAD_MICROS = 100;
 
     private final ArchiveControl control =
@@ -41,7 +43,8 @@ class ArchiveControlTest {
 
     private static Input round(long untilMicros, boolean isClosed) {
         return new Input.Read(
-                new ChangeSource.Round(List.of(), untilMicros, false, isClosed, List.of()),
+                new ChangeSource.Round(
+                        List.of(), untilMicros, false, isClosed, List.of(), NO_MARKS),
                 List.of(),
                 false,
                 null,
@@ -130,7 +133,8 @@ class ArchiveControlTest {
                         700,
                         false,
                         true,
-                        List.of());
+                        List.of(),
+                        NO_MARKS);
         Effect.Store store =
                 (Effect.Store) step(new Input.Read(next, List.of(), false, null, null)).getLast();
 

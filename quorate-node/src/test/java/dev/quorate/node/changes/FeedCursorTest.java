@@ -65,7 +65,7 @@ class FeedCursorTest {
     }
 
     private static String positionAfter(String position, BackupCatalog catalog) throws IOException {
-        return new FeedCursor(catalog, NO_KEYS, FeedPosition.parse(position), true, 1)
+        return new FeedCursor(catalog, NO_KEYS, FeedPosition.parse(position), 1)
                 .next(Long.MAX_VALUE)
                 .position();
     }
@@ -128,7 +128,7 @@ class FeedCursorTest {
         BiFunction<Long, Long, FeedCursor> in =
                 (micros, history) ->
                         new FeedCursor(
-                                catalog, NO_KEYS, FeedPosition.first(micros, "", history), true, 1);
+                                catalog, NO_KEYS, FeedPosition.first(micros, "", history), 1);
 
         assertThat(in.apply(12L, header.history()).next(20)).isNotNull();
         assertThatThrownBy(() -> in.apply(12L, header.history() + 2).next(20))

@@ -15,7 +15,6 @@ import dev.quorate.node.call.ServiceRequests;
 import dev.quorate.service.Codec;
 import dev.quorate.service.DataVersion;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /// A value returns as it was written, or is refused with its field (ADR 109).
 class ExactJsonTest {
+    private static final int FIELD_OF_VERSION_6 = 0x5000_0001;
+
     record Sku(String code) {
         @Override
         public String toString() {
@@ -131,15 +132,9 @@ class ExactJsonTest {
     void replicasKeepTheFormerMappingUntilClusterVersion7() {
         Cart cart = new Cart(Map.of(new Sku("A"), 1L), Map.of());
         Codec<Cart> commands = Json.codec(Cart.class);
-        assertThat(
-                        DataVersion.codec(commands, DataVersion.of(1, ClusterVersion.V6))
-                                .encode(cart)
-                                .toUtf8())
+        assertThat(DataVersion.codec(commands, FIELD_OF_VERSION_6).encode(cart).toUtf8())
                 .contains("SKU A");
-        assertThat(
-                        DataVersion.codec(commands, DataVersion.of(1, ClusterVersion.V7))
-                                .encode(cart)
-                                .toUtf8())
+        assertThat(DataVersion.codec(commands, DataVersion.of(1)).encode(cart).toUtf8())
                 .doesNotContain("SKU A");
         assertThat(stored(Cart.class).inLog().encodeVerified(cart).toUtf8()).contains("SKU A");
     }

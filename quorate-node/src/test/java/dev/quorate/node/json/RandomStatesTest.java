@@ -41,6 +41,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// A replica that loads its saved state after each random command gives the replies of one that
 /// never does, unless a save has reported why it cannot.
 class RandomStatesTest {
+    /// What the logs of earlier cluster versions have in place of [DataVersion#of].
+    private static final Map<Integer, Integer> OLD_FIELDS =
+            Map.of(ClusterVersion.V5, 0x4000_0001, ClusterVersion.V6, 0x5000_0001);
+
     private static final List<String> PIECES =
             List.of("", "a", "é", "😀", "\ud800", "\udc00", "\\", "ud800", "\"", "\0", "\uffff");
     private static final Service<Edit, Void, String> SERVICE =
@@ -255,10 +259,7 @@ class RandomStatesTest {
                             "", random.ints(3, 0, pieces.size()).mapToObj(pieces::get).toList());
             Edit edit = new Edit(text, random.nextInt(3), sharing);
             WorkingKey copy = copy(restarted);
-            copy.apply(
-                    SERVICE.commands().encode(edit),
-                    DataVersion.of(1, ClusterVersion.LATEST),
-                    index);
+            copy.apply(SERVICE.commands().encode(edit), DataVersion.of(1), index);
             assertThat(copy.update()).isNotNull();
             differs |=
                     !apply(steady, index, edit, ClusterVersion.LATEST)
@@ -277,7 +278,7 @@ class RandomStatesTest {
     private static Bytes apply(StateMachine machine, long index, Edit edit, int clusterVersion) {
         Bytes command =
                 new ServiceRequest(SERVICE.name(), "k", SERVICE.commands().encode(edit))
-                        .encode(DataVersion.of(1, clusterVersion));
+                        .encode(OLD_FIELDS.getOrDefault(clusterVersion, DataVersion.of(1)));
         assertThat(Services.of(SERVICE).versionOf(command)).isLessThanOrEqualTo(clusterVersion);
         return machine.apply(List.of(new StateMachine.Command(index, index, command))).getFirst();
     }

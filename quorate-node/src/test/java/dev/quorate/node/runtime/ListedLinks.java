@@ -5,7 +5,6 @@ import dev.quorate.transport.LinkStats;
 import dev.quorate.transport.Links;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import dev.quorate.wire.PeerCodec;
 import dev.quorate.wire.PeerMessage;
 import java.net.InetSocketAddress;
@@ -40,8 +39,8 @@ final class ListedLinks implements Links {
     public void journalReached(JournalPosition journal) {}
 
     @Override
-    public FeatureSet features(NodeId peer) {
-        return FeatureSet.OURS;
+    public boolean isLinked(NodeId peer) {
+        return true;
     }
 
     @Override

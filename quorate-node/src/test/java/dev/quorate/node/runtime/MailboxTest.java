@@ -9,7 +9,6 @@ import dev.quorate.node.peer.LinkAdapter;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import dev.quorate.wire.PeerCodec;
 import dev.quorate.wire.PeerMessage.Forward;
 import dev.quorate.wire.PeerMessage.RequestKind;
@@ -74,7 +73,7 @@ class MailboxTest {
     void badFramesAreCountedAndToldNotThrown() {
         TraceLog log = new TraceLog();
         Mailbox mailbox = new Mailbox(Mailbox.Bounds.DEFAULT, () -> {});
-        LinkAdapter adapter = new LinkAdapter(mailbox, log, FeatureSet.OURS);
+        LinkAdapter adapter = new LinkAdapter(mailbox, log);
 
         adapter.received(N2, ByteBuffer.wrap(new byte[] {99, 0, 1}));
         adapter.received(N2, frame());

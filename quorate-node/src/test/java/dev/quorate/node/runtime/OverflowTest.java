@@ -16,7 +16,6 @@ import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.NodeId;
 import dev.quorate.wire.AnswerParts;
-import dev.quorate.wire.FeatureSet;
 import dev.quorate.wire.PeerCodec;
 import dev.quorate.wire.PeerMessage;
 import dev.quorate.wire.PeerMessage.Answer;
@@ -36,7 +35,7 @@ class OverflowTest {
     private final Mailbox mailbox =
             new Mailbox(new Mailbox.Bounds(2, 1 << 20, 2, 1 << 20), () -> {});
     private final ListedLinks links = new ListedLinks();
-    private final LinkAdapter adapter = new LinkAdapter(mailbox, new TraceLog(), FeatureSet.OURS);
+    private final LinkAdapter adapter = new LinkAdapter(mailbox, new TraceLog());
 
     @Test
     void aRequestThatFindsTheMailboxFullIsRefusedAsOneToTryAgainLater() {

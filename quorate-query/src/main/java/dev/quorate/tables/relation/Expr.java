@@ -1,7 +1,6 @@
 package dev.quorate.tables.relation;
 
 import dev.quorate.entity.EntityLimits;
-import dev.quorate.node.Queries;
 import dev.quorate.query.Formats;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.ColumnRanges;
@@ -13,7 +12,6 @@ import dev.quorate.tables.Values;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import java.math.BigDecimal;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
@@ -197,23 +195,10 @@ public final class Expr {
     }
 
     /// The start of the hour, day, week, month or year of this time, both in milliseconds since the
-    /// epoch. Weeks begin on Monday. Needs cluster version 5.
+    /// epoch. Weeks begin on Monday.
     public Expr floorTo(ChronoUnit unit, ZoneId zone) {
         var _ = new CalendarPeriods(unit, zone);
         return apply(Op.CALENDAR_FLOOR, unit.name(), zone.getId());
-    }
-
-    /// Checks that every node of the cluster can evaluate it.
-    ///
-    /// @hidden
-    public void requireSupported(Queries queries) {
-        if (op == Op.CALENDAR_FLOOR) {
-            queries.requireVersion(ClusterFeature.CALENDAR_PERIODS.since(), "a calendar period");
-        }
-        if (op == Op.EXACT_TIME) {
-            queries.requireVersion(ClusterFeature.SEARCH_BOXES.since(), "a comparison with a time");
-        }
-        operands.forEach(operand -> operand.requireSupported(queries));
     }
 
     /// This integer as a decimal, whose sums have no limit.

@@ -5,7 +5,6 @@ import dev.quorate.node.Job;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
-import dev.quorate.types.ClusterFeature;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,12 +21,10 @@ final class JobPlanner {
     private static final int BROADCAST_MEMORY_DIVISOR = 16;
 
     private final Job job;
-    private final int clusterVersion;
     private final Map<Table, Boolean> placed = new HashMap<>();
     private final List<Exchange<Long>> exchanges = new ArrayList<>();
 
-    JobPlanner(Job job, int clusterVersion) {
-        this.clusterVersion = clusterVersion;
+    JobPlanner(Job job) {
         this.job = job;
     }
 
@@ -129,7 +126,6 @@ final class JobPlanner {
         return switch (node) {
             case PlanNode.Scan scan ->
                     scan.table().placement().equals(column)
-                            && ClusterFeature.TABLE_DECLARATIONS.isIn(clusterVersion)
                             && placed.computeIfAbsent(
                                     scan.table().only(List.of()),
                                     table -> job.gather(PlacementCheck.PLACED, table) == 1);

@@ -5,7 +5,6 @@ import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.tables.Scannable;
 import dev.quorate.tables.Table;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
 import java.util.List;
@@ -30,14 +29,12 @@ public final class PlacementCheck {
     ///
     /// @param needed vShards that the query reads in any case; one of them is asked
     public static boolean holds(Queries queries, Table table, VShardSet needed) {
-        return ClusterFeature.TABLE_DECLARATIONS.isIn(queries.clusterVersion())
-                && queries.forPlanning()
-                                .call(
-                                        new VShardId(
-                                                Relation.narrow(queries, needed).vshards().next(0)),
-                                        PLACED,
-                                        table.only(List.of()))
-                        == 1;
+        return queries.forPlanning()
+                        .call(
+                                new VShardId(Relation.narrow(queries, needed).vshards().next(0)),
+                                PLACED,
+                                table.only(List.of()))
+                == 1;
     }
 
     /// The same plan, in which a scan that must not skip vShards reads all.

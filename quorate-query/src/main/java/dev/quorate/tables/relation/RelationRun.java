@@ -42,10 +42,8 @@ final class RelationRun {
                 aggregated.isEmpty()
                         ? given
                         : given.onReceipt(receipt -> requireFit(receipt, aggregated));
-        whole.all().flatMap(PlanNode::expressions).forEach(one -> one.requireSupported(asked));
         PlanNode plan = Pushdown.narrowScans(PlacementCheck.widen(ColumnPruning.of(whole), asked));
         List<Table> tables = scansOf(plan).map(PlanNode.Scan::table).toList();
-        tables.forEach(table -> table.requireSupported(asked));
         Queries queries =
                 Relation.narrow(
                         tables.stream().anyMatch(table -> table.source() != null)
@@ -65,19 +63,19 @@ final class RelationRun {
                     .readingOnly(tablesOf(plan))
                     .streamJob(
                             "quorate.join " + String.join(", ", tablesOf(plan)),
-                            job -> rowsOf(job, plan, queries));
+                            job -> rowsOf(job, plan));
         }
         List<Tuple> gathered = gather(plan, queries);
         return gathered != null
                 ? gathered.stream()
                 : queries.streamJob(
                         "quorate.relation " + String.join(", ", tablesOf(plan)),
-                        job -> rowsOf(job, plan, queries));
+                        job -> rowsOf(job, plan));
     }
 
     /// Each row follows the scans so far, so a caller that takes only some gets no wrong aggregate.
-    private static Stream<Tuple> rowsOf(Job job, PlanNode plan, Queries queries) {
-        Stream<Tuple> rows = new JobPlanner(job, queries.clusterVersion()).run(plan);
+    private static Stream<Tuple> rowsOf(Job job, PlanNode plan) {
+        Stream<Tuple> rows = new JobPlanner(job).run(plan);
         return aggregatedIn(plan).isEmpty() ? rows : rows.peek(_ -> job.reportScans());
     }
 

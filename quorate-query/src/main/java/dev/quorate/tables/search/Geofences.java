@@ -121,8 +121,7 @@ public final class Geofences {
         return new Index(all.version(), tree);
     }
 
-    /// Each part is checked alone, since earlier releases stored overlapping ones as a
-    /// MultiPolygon.
+    /// Each part is checked alone, since a stored MultiPolygon may have overlapping ones.
     private static List<Geometry> partsOf(String name, String text) {
         try {
             return Shapes.simpleParts(new WKTReader().read(text))

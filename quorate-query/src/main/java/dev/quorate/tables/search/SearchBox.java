@@ -10,7 +10,6 @@ import dev.quorate.tables.Table;
 import dev.quorate.tables.relation.Expr;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Any text is valid. Only its first 2,000 characters and 32 words count, and one without a word
-/// finds nothing. Needs cluster version 7.
+/// finds nothing.
 public final class SearchBox {
     /// Matches are counted up to this number.
     public static final int TOTAL_MAX = 10_000;
@@ -112,7 +111,6 @@ public final class SearchBox {
     public Result search(
             Queries queries, @Nullable String typed, int count, @Nullable String token) {
         PageToken.requireSize(count);
-        queries.requireVersion(ClusterFeature.SEARCH_BOXES.since(), "a search box");
         TypedText text =
                 TypedText.parse(
                         LuceneFields.name(selection.table(), selection.column()),
@@ -122,7 +120,6 @@ public final class SearchBox {
             return new Result(new Page<>(List.of(), ""), 0);
         }
         SearchRequest request = selection.request(count + 1, Bytes.EMPTY, names());
-        request.requireSupported(queries);
         BoxStatistics statistics = before == null ? count(queries, text) : before.statistics();
         BoxSearch.Found found =
                 queries.gather(

@@ -11,7 +11,6 @@ import dev.quorate.query.QueryFunction;
 import dev.quorate.query.ScanOperation;
 import dev.quorate.service.Codec;
 import dev.quorate.tables.Indexed;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -63,7 +62,6 @@ final class SearchOperation<V> implements ScanOperation<V, SearchRequest, List<H
     }
 
     List<Hit> ask(Queries queries, SearchRequest request) {
-        request.requireSupported(queries);
         return request.received(
                 orStreamed(queries, () -> queries.gather(gather, request), _ -> request));
     }
@@ -81,8 +79,7 @@ final class SearchOperation<V> implements ScanOperation<V, SearchRequest, List<H
         try {
             return gathered.get();
         } catch (RejectedException refused) {
-            if (refused.outcome().cause() != Outcome.Cause.RESULT_TOO_LARGE
-                    || !ClusterFeature.PAGED_SEARCHES.isIn(queries.clusterVersion())) {
+            if (refused.outcome().cause() != Outcome.Cause.RESULT_TOO_LARGE) {
                 throw refused;
             }
         }

@@ -1,6 +1,5 @@
 package dev.quorate.tables.search;
 
-import dev.quorate.node.Queries;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.service.Codec;
@@ -82,12 +81,6 @@ record SearchRequest(
     SearchRequest(
             Table table, int position, int fetched, Expr filter, int count, Bytes parameters) {
         this(table, position, fetched, filter, count, parameters, new TopScores(count));
-    }
-
-    /// Refuses a search that some node of the cluster cannot read.
-    void requireSupported(Queries queries) {
-        filter.requireSupported(queries);
-        table.requireSupported(queries);
     }
 
     /// The hits as the caller gets them: their rows know their table.

@@ -63,7 +63,6 @@ public final class Text {
         InvalidInput.requireRange("different words", words.size(), 0, WORDS_MAX);
         List<Bytes> terms = List.copyOf(words.keySet());
         SearchRequest statistics = selection.request(count, new BytesWriter().list(terms).finish());
-        statistics.requireSupported(queries);
         List<Hit> negated =
                 SCORE.ask(
                         queries.prefetching(TextStatistics.COUNT, statistics),

@@ -136,7 +136,7 @@ public final class TimeSeries {
     }
 
     /// Aggregates points by the hours, days, weeks, months or years of a time zone. Weeks begin on
-    /// Monday. Needs cluster version 5.
+    /// Monday.
     ///
     /// All nodes need the same time-zone data.
     public static Relation buckets(

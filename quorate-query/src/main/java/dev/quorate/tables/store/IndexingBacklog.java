@@ -44,8 +44,7 @@ final class IndexingBacklog implements NodeOperation<Bytes, Long> {
     }
 
     /// Waits until the leaders have indexed what they have queued by now. It polls, so that it
-    /// takes no query thread from readers. Nodes that do not reply, such as earlier builds, are
-    /// left out.
+    /// takes no query thread from readers. Nodes that do not reply are left out.
     ///
     /// @return how long they have needed, in nanoseconds
     static long await(Quorate node) {

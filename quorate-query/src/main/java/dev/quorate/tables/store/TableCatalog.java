@@ -3,7 +3,7 @@ package dev.quorate.tables.store;
 import dev.quorate.api.Outcome;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Table;
-import dev.quorate.types.ClusterFeature;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
 import java.time.Duration;
@@ -185,7 +185,7 @@ final class TableCatalog {
                         vshards.stream()
                                 .map(vshard ->
                                         new TableCommand(
-                                                ClusterFeature.TABLE_DECLARATIONS.since(),
+                                                ClusterVersion.V5,
                                                 vshard,
                                                 List.of(
                                                         new TableChange.Declare(

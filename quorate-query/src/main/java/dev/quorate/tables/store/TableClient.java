@@ -11,7 +11,6 @@ import dev.quorate.tables.Row;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Values;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +60,6 @@ public final class TableClient {
         // placement
         if (found.isEmpty()
                 && !table.placement().isEmpty()
-                && ClusterFeature.TABLE_DECLARATIONS.isIn(node.version())
                 && node.queries().call(vshard, TableFunctions.DECLARED, table.name()).isEmpty()) {
             try {
                 var _ = catalog.declare(table, /* creates= */ false);
@@ -74,28 +72,23 @@ public final class TableClient {
         return found.stream().findFirst().map(row -> new Row(table.columns(), Values.decode(row)));
     }
 
-    /// The stored declarations of all tables, by name. Needs cluster version 5.
+    /// The stored declarations of all tables, by name.
     public List<Table> list() {
-        node.queries().requireVersion(ClusterFeature.TABLE_DECLARATIONS.since(), "listing tables");
         return catalog.list();
     }
 
     /// All rows of a table, each with the columns that it was written with, to rewrite them. The
-    /// stream must be closed. Needs cluster version 5.
+    /// stream must be closed.
     public Stream<Row> storedRows(String table) {
         Table.requireName(table);
-        node.queries()
-                .requireVersion(ClusterFeature.TABLE_DECLARATIONS.since(), "reading stored rows");
         return node.queries().within(Duration.ofDays(1)).stream(TableFunctions.ROWS, table);
     }
 
     /// Removes a table with its rows, declaration and retention, if it exists. A later write
     /// creates it again. After an exception the table may be partly removed: repeat the call before
-    /// the name is used again. Needs cluster version 5.
+    /// the name is used again.
     public void drop(String table) {
         Table.requireName(table);
-        node.queries()
-                .requireVersion(ClusterFeature.TABLE_DECLARATIONS.since(), "dropping a table");
         catalog.drop(table);
         RetentionSettings retention = new RetentionSettings(table);
         boolean isCurrent = node.settings().confirm(TablePort.DEADLINE);
@@ -173,8 +166,7 @@ public final class TableClient {
     }
 
     /// Sets a lower bound for an integer column: later writes of rows below it are refused. The
-    /// bound can only be raised. Each column has its own from cluster version 6 on; before, a table
-    /// keeps only its highest bound.
+    /// bound can only be raised. Each column has its own.
     public void refuseBelow(Table table, String column, long least) {
         sendToAll(table, column, least, floor -> List.of(floor));
     }
@@ -190,11 +182,14 @@ public final class TableClient {
             long least,
             Function<TableChange.Floor, List<TableChange>> changes) {
         table.column(column).check(least);
-        boolean isPerColumn = ClusterFeature.COLUMN_BOUNDS.isIn(port.version());
         write(table)
                 .toAll(vshard ->
                         changes.apply(
                                 new TableChange.Floor(
-                                        vshard, table.name(), column, least, isPerColumn)));
+                                        vshard,
+                                        table.name(),
+                                        column,
+                                        least,
+                                        /* isPerColumn= */ true)));
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.tables.store;
 
+import dev.quorate.olddata.PastFeature;
 import dev.quorate.service.ServiceAnswer;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
@@ -9,7 +10,6 @@ import dev.quorate.tables.Values;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
@@ -98,7 +98,7 @@ record TableCommand(int version, VShardId vshard, List<TableChange> changes) {
             if (change instanceof TableChange.Put(Table table, List<Bytes> rows)) {
                 Declaration stored = declarations.of(vshard, table.name());
                 boolean isChecked =
-                        ClusterFeature.TABLE_DECLARATIONS.isIn(version) || stored.revision() > 0;
+                        PastFeature.TABLE_DECLARATIONS.isIn(version) || stored.revision() > 0;
                 if (isChecked && !stored.admits(table)) {
                     return null;
                 }

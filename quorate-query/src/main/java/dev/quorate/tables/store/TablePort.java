@@ -16,9 +16,6 @@ interface TablePort {
     /// The time limit of one command or read of declarations.
     Duration DEADLINE = Duration.ofSeconds(30);
 
-    /// The cluster version.
-    int version();
-
     Scheduler scheduler();
 
     /// The vShards that may have rows.
@@ -41,11 +38,6 @@ interface TablePort {
             @Override
             public long awaitIndexed() {
                 return IndexingBacklog.await(node);
-            }
-
-            @Override
-            public int version() {
-                return node.version();
             }
 
             @Override

@@ -5,7 +5,6 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Table;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
@@ -148,9 +147,6 @@ final class TableWrite {
     }
 
     private TableCommand command(VShardId vshard, List<TableChange> changes) {
-        if (!ClusterFeature.TABLE_DECLARATIONS.isIn(port.version())) {
-            return new TableCommand(ClusterVersion.V4, vshard, changes);
-        }
         boolean isPerColumn =
                 changes.getFirst() instanceof TableChange.Floor floor && floor.isPerColumn();
         return new TableCommand(

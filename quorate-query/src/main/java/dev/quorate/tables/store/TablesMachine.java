@@ -266,7 +266,7 @@ final class TablesMachine
         });
     }
 
-    /// The services get a file once no older release could load them anyway.
+    /// The services get a file once they have data of cluster version 5 or later.
     private GroupIndex.Save saving(Consumer<SnapshotWriter> ofServices, Bytes bounds) {
         long at = appliedIndex;
         return needsVersionFive()

@@ -232,10 +232,6 @@ class DeclarationsTest {
         TablePort real = TablePort.of(node);
         TablePort racing =
                 new TablePort() {
-                    @Override
-                    public int version() {
-                        return real.version();
-                    }
 
                     @Override
                     public Scheduler scheduler() {

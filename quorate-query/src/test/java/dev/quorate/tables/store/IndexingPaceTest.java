@@ -11,7 +11,6 @@ import dev.quorate.tables.Column;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.Table;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
 import dev.quorate.types.VShardId;
@@ -66,11 +65,6 @@ class IndexingPaceTest {
             backlogNanos = 0;
             waits++;
             return waited;
-        }
-
-        @Override
-        public int version() {
-            return ClusterVersion.LATEST;
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.quorate.tables.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.VShardMove;
@@ -160,7 +161,6 @@ final class RacingPrograms {
 
     private void drop() {
         nodes.run(
-                ClusterVersion.V5,
                 port -> {
                     new TableCatalog(port).drop("dropped");
                     dropping--;
@@ -170,7 +170,7 @@ final class RacingPrograms {
 
     private void write(String name) {
         boolean isOld = name.startsWith("old");
-        // a node that has not seen version 5 yet, with a program that has no placement
+        // an entry of cluster version 4, from a program that has no placement
         boolean lags = isOld && random.chance(0.4);
         Column tag = isOld || random.nextBoolean() ? Column.string("tag") : Column.text("tag");
         Table plain =
@@ -180,10 +180,13 @@ final class RacingPrograms {
         Row row = table.row("{" + value + "}" + ++keys, lags ? "elsewhere" : value, keys);
         int before = dropping > 0 ? -1 : drops;
         nodes.run(
-                lags ? ClusterVersion.V4 : ClusterVersion.V5,
                 port -> {
                     port.scheduler().sleep(random.nextLong(5_000_000));
-                    put(port, table, row);
+                    if (!lags) {
+                        put(port, table, row);
+                    } else if (!isPutUndeclared(port, table, row)) {
+                        return;
+                    }
                     written.add(new Written(table, row, before, drops));
                     if (name.equals("kept")) {
                         put(port, table.only(List.of(Column.KEY, "tag")), row);
@@ -196,6 +199,14 @@ final class RacingPrograms {
     private static void put(TablePort port, Table table, Row row) {
         new TableWrite(port, new TableCatalog(port), new IndexingPace(port), table)
                 .put(Map.of(row.key(), row.as(table).values().encode()));
+    }
+
+    private static boolean isPutUndeclared(TablePort port, Table table, Row row) {
+        TableChange put = new TableChange.Put(table, List.of(row.values().encode()));
+        TableCommand command =
+                new TableCommand(ClusterVersion.V4, Table.vshardOf(row.key()), List.of(put));
+        return CommandWindow.checked(CommandWindow.send(port, List.of(command)).getFirst())
+                instanceof Outcome.Applied;
     }
 
     private TableView viewOf(VShardId vshard) {

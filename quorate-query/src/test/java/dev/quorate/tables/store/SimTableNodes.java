@@ -19,7 +19,6 @@ import dev.quorate.sim.SimScheduler;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.tables.Table;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.NodeId;
@@ -46,7 +45,7 @@ final class SimTableNodes implements SimApplication {
     private long starts;
     private int running;
 
-    record Port(SimScheduler scheduler, SteppedNode node, int version) implements TablePort {
+    record Port(SimScheduler scheduler, SteppedNode node) implements TablePort {
         @Override
         public VShardSet vshards() {
             return VSHARDS;
@@ -103,9 +102,8 @@ final class SimTableNodes implements SimApplication {
 
     /// Runs a client on any node.
     ///
-    /// @param version the cluster version that it sees
     /// @param onFailure runs after a typed failure or a crash
-    void run(int version, Consumer<TablePort> client, Runnable onFailure) {
+    void run(Consumer<TablePort> client, Runnable onFailure) {
         if (processes.isEmpty()) {
             cluster.after(30_000_000, onFailure);
             return;
@@ -116,7 +114,7 @@ final class SimTableNodes implements SimApplication {
                 .spawn(() -> {
                     boolean isDone = false;
                     try {
-                        client.accept(new Port(process.scheduler(), process.node(), version));
+                        client.accept(process);
                         isDone = true;
                     } catch (WriteFailed | RejectedException failure) {
                         cluster.event("a client has failed: " + failure.getMessage());
@@ -152,7 +150,7 @@ final class SimTableNodes implements SimApplication {
                         scheduler::post,
                         ++starts << 32,
                         VSHARDS.toList());
-        processes.put(id, new Port(scheduler, node, ClusterVersion.LATEST));
+        processes.put(id, new Port(scheduler, node));
         node.accept(new NodeEffect.MetadataChanged(MetadataView.EMPTY, view));
     }
 

@@ -174,7 +174,7 @@ class TablesMachineTest {
                                 .commands()
                                 .strict()
                                 .encode(new Geofences.Presence(List.of("f"))))
-                .encode(DataVersion.of(1, ClusterVersion.V5));
+                .encode(DataVersion.of(1));
     }
 
     private static List<Path> serviceFiles(Path node) throws IOException {

@@ -7,7 +7,6 @@ import dev.quorate.service.KeyHistory;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
@@ -224,9 +223,7 @@ public final class KeyChanges {
     /// Like [#export] for these events; null if the program has no entities.
     public KeyHistory.@Nullable Export exportEntities(
             VShardId vshard, ShardedStateMachine.Move move) {
-        return hasEntities && ClusterFeature.ENTITIES.isIn(move.clusterVersion())
-                ? entityHistory.export(vshard, move)
-                : null;
+        return hasEntities ? entityHistory.export(vshard, move) : null;
     }
 
     /// Like [#receive] for these events.

@@ -92,7 +92,7 @@ public final class Rows {
     }
 
     /// A row with marks of changed entities, which are no part of the replicated state either. They
-    /// precede the generations, because 0.2.0 reads all later rows, also after a rollback.
+    /// precede the generations.
     static Bytes marks(GroupId group, long number) {
         return finish(
                 ByteBuffer.allocate(2 * Long.BYTES + 1)

@@ -129,7 +129,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         Disk files = setup.files();
         this.generations = new Generations(engine, group);
         this.recordings = new Recordings(engineReference, engine, group);
-        this.export = new KeyExport(engineReference, engine, recordings);
+        this.export = new KeyExport(engineReference, engine);
         if (engine.persistent()) {
             file = null;
             generations.dropOthers();
@@ -253,7 +253,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         TransactionStep step = stepOf(command.command());
         ChangeRecording recorded = recordings.changes();
         if (recorded != null) {
-            recorded.next(command, keys.locks());
+            recorded.next(command);
         }
         keys.beginEntry(command.stampMicros());
         keys.sweep(command.stampMicros(), sweepMax);
@@ -401,11 +401,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         try {
             if (ExportRequest.isOne(query)) {
                 engine.requireKept(keys.lastWrite());
-                return export.answer(
-                        ExportRequest.decode(query),
-                        generations.current(),
-                        keys,
-                        context.nowMicros());
+                return export.answer(ExportRequest.decode(query), generations.current(), keys);
             }
             if (GroupQuery.decode(query) instanceof RecordedQuery recorded) {
                 engine.requireKept(keys.lastWrite());

@@ -12,7 +12,6 @@ import dev.quorate.service.KeyHistory;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -85,10 +84,7 @@ public final class KeyCopy implements Copy, RowObserver {
 
     @Override
     public void belongsTo(ShardedStateMachine.Move move) {
-        export =
-                !ClusterFeature.MOVING_WATCHES.isIn(move.clusterVersion())
-                        ? null
-                        : history.export(vshard, move);
+        export = history.export(vshard, move);
         entityExport = history.exportEntities(vshard, move);
     }
 

@@ -19,8 +19,6 @@ public final class KeyExport implements AutoCloseable {
     private final EngineReference engineReference;
     private final Engine engine;
 
-    private final Recordings recordings;
-
     /// The time of the last entry or query. It is the clock of `own`.
     private long lastMicros;
 
@@ -42,8 +40,7 @@ public final class KeyExport implements AutoCloseable {
     }
 
     /// @param engine the group's view of the engine, with its unwritten rows
-    public KeyExport(EngineReference engineReference, Engine engine, Recordings recordings) {
-        this.recordings = recordings;
+    public KeyExport(EngineReference engineReference, Engine engine) {
         this.engineReference = engineReference;
         this.engine = engine;
     }
@@ -54,14 +51,9 @@ public final class KeyExport implements AutoCloseable {
     }
 
     /// Answers a request.
-    ///
-    /// @param nowMicros wall clock; a recording that is not read any more ends
-    public Bytes answer(ExportRequest request, Rows rows, Keyspace keys, long nowMicros) {
+    public Bytes answer(ExportRequest request, Rows rows, Keyspace keys) {
         Status status = keys.status();
         return switch (request) {
-            case ExportRequest.RecordChanges begin ->
-                    recordings.begin(begin, keys, nowMicros).encode();
-            case ExportRequest.ReadChanges read -> recordings.read(read, keys, nowMicros).encode();
             case ExportRequest.Open(long number) -> {
                 Frozen open =
                         views.open(
@@ -82,7 +74,6 @@ public final class KeyExport implements AutoCloseable {
             }
             case ExportRequest.End(long number) -> {
                 views.release(KIND, number);
-                recordings.end(number, keys);
                 yield Bytes.EMPTY;
             }
         };

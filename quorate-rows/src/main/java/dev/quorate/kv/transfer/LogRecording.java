@@ -20,6 +20,7 @@ final class LogRecording {
     private static final int CHUNK_COST_BYTES = 1 << 10;
 
     private final ChangeRecording changes;
+    private final long number;
     private final StoredRecording stored;
     private final AtomicLong total;
     private long bytesMax;
@@ -37,9 +38,10 @@ final class LogRecording {
     private long archivedMicros;
 
     private LogRecording(long number, StoredRecording stored, AtomicLong total, Keyspace keys) {
+        this.number = number;
         this.stored = stored;
         this.total = total;
-        changes = new ChangeRecording(number, Long.MAX_VALUE, new AtomicLong(), keys.kept().all());
+        changes = new ChangeRecording(keys.kept().all());
     }
 
     /// Begins after the last applied entry.
@@ -124,7 +126,7 @@ final class LogRecording {
     }
 
     private void writeFields(BytesWriter out) {
-        out.i64(changes.number())
+        out.i64(number)
                 .i64(bytesMax)
                 .i64(begunMicros)
                 .i64(completeAfterMicros)
@@ -164,7 +166,7 @@ final class LogRecording {
 
     /// The changes after a time, in the order in which they were written.
     RecordedQuery.Page read(RecordedQuery query, Keyspace keys) {
-        long from = query.recording() == changes.number() ? query.from() : 0;
+        long from = query.recording() == number ? query.from() : 0;
         long next = Math.max(from, stored.first());
         long partClosedMicros = 0;
         BytesWriter out = new BytesWriter();
@@ -188,7 +190,7 @@ final class LogRecording {
         // changes wait in memory after a batch that the engine has refused
         boolean isPart = changes.hasRows() || (query.acceptsPart() && next < stored.end());
         return new RecordedQuery.Page(
-                changes.number(),
+                number,
                 completeAfterMicros,
                 isFromFirstMove,
                 next,

@@ -7,7 +7,6 @@ import dev.quorate.kv.engine.Engine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.engine.WriteSet;
 import dev.quorate.kv.keyspace.Keyspace;
-import dev.quorate.read.ExportRequest;
 import dev.quorate.read.RecordedQuery;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -15,12 +14,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Begins and ends the recording of a group's changes for the archive; there is one at most. The
-/// log begins a [LogRecording]. Before cluster version 4, a query begins one in memory. One lane
-/// owns it.
+/// Begins and ends the recording of a group's changes for the archive; there is one at most, which
+/// the log begins. One lane owns it.
 public final class Recordings {
-    /// How long a recording in memory lasts without being read.
-    private static final long UNREAD_MICROS = TimeUnit.MINUTES.toMicros(10);
 
     /// How long replicas record while no node sends ticks.
     private static final long UNARCHIVED_MICROS = TimeUnit.HOURS.toMicros(1);
@@ -39,9 +35,7 @@ public final class Recordings {
     private final GroupId group;
     private final OwnershipHistory ownership = new OwnershipHistory();
 
-    private @Nullable ChangeRecording changes;
-
-    /// Null unless the log has begun `changes`.
+    /// Null unless the log has begun one.
     private @Nullable LogRecording ofLog;
 
     private ArchiveHeartbeat heartbeat = ArchiveHeartbeat.NONE;
@@ -77,7 +71,7 @@ public final class Recordings {
 
     /// What receives the group's changes; null if there is no recording.
     public @Nullable ChangeRecording changes() {
-        return changes;
+        return ofLog == null ? null : ofLog.changes();
     }
 
     /// Whether the log has begun a recording.
@@ -117,7 +111,6 @@ public final class Recordings {
     private LogRecording ofLog(Keyspace keys) {
         LogRecording open = ofLog;
         if (open == null) {
-            release(keys);
             StoredRecording.remove(engine, group);
             open =
                     LogRecording.begin(
@@ -132,7 +125,6 @@ public final class Recordings {
     }
 
     private void observe(ChangeRecording recording, Keyspace keys) {
-        changes = recording;
         keys.observe(recording);
         idleMicros = 0;
     }
@@ -159,43 +151,12 @@ public final class Recordings {
         return (ofLog == null ? RecordedQuery.Page.NONE : ofLog.read(query, keys)).encode();
     }
 
-    ExportRequest.Changes begin(
-            ExportRequest.RecordChanges request, Keyspace keys, long nowMicros) {
-        end(keys);
-        ChangeRecording recording =
-                new ChangeRecording(
-                        request.number(),
-                        Math.min(request.bytesMax(), MEMORY_BYTES_MAX),
-                        shared.recordedBytes(),
-                        keys.kept().all());
-        observe(recording, keys);
-        lastMicros = nowMicros;
-        return recording.read(0, 0, keys);
-    }
-
-    ExportRequest.Changes read(ExportRequest.ReadChanges request, Keyspace keys, long nowMicros) {
-        ChangeRecording open = changes;
-        if (open == null || ofLog != null || open.number() != request.number()) {
-            return ExportRequest.Changes.UNKNOWN;
-        }
-        lastMicros = nowMicros;
-        idleMicros = 0;
-        return open.read(request.from(), request.bytesMax(), keys);
-    }
-
-    /// Ends a recording that a query has begun.
-    void end(long number, Keyspace keys) {
-        if (changes != null && ofLog == null && changes.number() == number) {
-            release(keys);
-        }
-    }
-
     /// Ends a recording that the archive has not used for a while.
     public void endIfIdle(Keyspace keys, long nowMicros) {
-        if (changes != null) {
+        if (ofLog != null) {
             idleMicros += Math.clamp(nowMicros - lastMicros, 0, STEP_MICROS_MAX);
             lastMicros = Math.max(lastMicros, nowMicros);
-            if (idleMicros > (ofLog == null ? UNREAD_MICROS : UNARCHIVED_MICROS)) {
+            if (idleMicros > UNARCHIVED_MICROS) {
                 end(keys);
             }
         }
@@ -220,14 +181,10 @@ public final class Recordings {
 
     /// Stops recording; the stored rows remain for the next process.
     public void release(Keyspace keys) {
-        if (changes != null) {
-            keys.ignore(changes);
-            changes.clear();
-        }
         if (ofLog != null) {
+            keys.ignore(ofLog.changes());
             ofLog.release();
         }
-        changes = null;
         ofLog = null;
     }
 }

@@ -209,7 +209,6 @@ public final class Invariants {
                     NodeInput.Read _,
                     NodeInput.Cancel _,
                     NodeInput.NotSent _,
-                    NodeInput.ClockUnsupported _,
                     NodeInput.ChangeMembers _,
                     NodeInput.Transfer _,
                     NodeInput.Drain _,

@@ -157,7 +157,6 @@ public final class SimLanes {
                 copy.attempt(),
                 copy.number(),
                 Math.min(copy.bytesMax(), storage.entryBytesMax() / 8),
-                copy.maySplit(),
                 copy.move());
     }
 

@@ -162,7 +162,7 @@ public final class SimRoutes {
                 opened.packets = new SimPackets(pathBytes(process.node.id(), id), random);
                 watchPackets(process, opened, opened.packets);
             }
-            process.router.linkUp(process.nanos(), id, true);
+            process.router.linkUp(process.nanos(), id);
         }
     }
 

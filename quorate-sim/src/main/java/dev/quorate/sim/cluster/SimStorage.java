@@ -21,6 +21,7 @@ import dev.quorate.sim.world.World;
 import dev.quorate.storage.GoneReplica;
 import dev.quorate.storage.Journal;
 import dev.quorate.storage.JournalOptions;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.types.Moment;
@@ -244,7 +245,10 @@ public final class SimStorage {
         if (world.application != null) {
             world.application.configure(core);
         }
-        if (world.guardsWrites()) {
+        if (!ClusterVersion.isServed(build)) {
+            // an old build serves its own version
+            core.checkVShards(ClusterVersion.OLDEST_SERVED, /* hasOwnRouting= */ true);
+        } else if (world.guardsWrites()) {
             core.checkVShards(seenVersion, world.machines.hasOwnRouting());
         }
         int spoken = build;

@@ -193,7 +193,7 @@ public final class ChangedService {
     private void deposit(SteppedNode node, String key, long amount) {
         Bytes entry =
                 new ServiceRequest(NAME, key, service(fee).commands().strict().encode(amount))
-                        .encode(DataVersion.of(1, node.version()));
+                        .encode(DataVersion.of(1));
         Outcome outcome =
                 node.scheduler()
                         .join(

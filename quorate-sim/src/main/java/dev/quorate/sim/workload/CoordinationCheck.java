@@ -8,7 +8,6 @@ import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.sim.world.World;
-import dev.quorate.types.ClusterVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +20,6 @@ import java.util.TreeSet;
 /// on time are checked only while log time is sound.
 public final class CoordinationCheck {
     static final int PARTIES = 2;
-
-    /// Longer than a drain and all copies of its entries.
-    private static final long DRAIN_NANOS_MAX = 70_000_000_000L;
 
     /// A holding whose loss has not been reported.
     ///
@@ -40,7 +36,6 @@ public final class CoordinationCheck {
     private final List<Held> held = new ArrayList<>();
     private final Map<String, Long> tokens = new TreeMap<>();
     private final Map<DescriptorId, Long> drained = new TreeMap<>();
-    private final Map<DescriptorId, Long> drainingUntilNanos = new TreeMap<>();
     private final Map<String, Arrivals> barriers = new TreeMap<>();
     private final Set<String> numbers = new TreeSet<>();
     private final Map<String, Long> conditions = new TreeMap<>();
@@ -107,21 +102,7 @@ public final class CoordinationCheck {
         held.add(new Held(process, id, table.toString(), leased));
     }
 
-    /// Whether a drain may begin: one from before cluster version 4 must not overlap with another.
-    boolean beginDrain(DescriptorId table) {
-        if (world.nowNanos() < drainingUntilNanos.getOrDefault(table, 0L)) {
-            return false;
-        }
-        if (version < ClusterVersion.V4) {
-            drainingUntilNanos.put(table, world.nowNanos() + DRAIN_NANOS_MAX);
-        }
-        return true;
-    }
-
     void endDrain(DescriptorId table, long upTo, CallResult result) {
-        if (!(result instanceof CallResult.InDoubt)) {
-            drainingUntilNanos.remove(table);
-        }
         if (result instanceof CallResult.Done) {
             requireEnded(table.toString(), upTo);
             drained.merge(table, upTo, Math::max);

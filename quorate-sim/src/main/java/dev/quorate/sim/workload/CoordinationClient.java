@@ -138,10 +138,6 @@ public final class CoordinationClient {
     }
 
     private void drain(DescriptorId table, long version) {
-        if (!check.beginDrain(table)) {
-            think();
-            return;
-        }
         call(
                 new CoordinationCall.Drain(table, version),
                 (_, result) -> check.endDrain(table, version, result));

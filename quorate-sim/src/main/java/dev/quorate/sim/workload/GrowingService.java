@@ -245,7 +245,7 @@ public final class GrowingService {
             Bytes entry =
                     new ServiceRequest(
                                     service.name(), key, service.commands().strict().encode(text))
-                            .encode(DataVersion.of(1, node.version()));
+                            .encode(DataVersion.of(1));
             return gate.submit(
                     service.name(),
                     vshard,

@@ -30,7 +30,6 @@ import dev.quorate.sim.world.ServiceAudit;
 import dev.quorate.sim.world.SimClock;
 import dev.quorate.sim.world.World;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.NodeId;
@@ -61,7 +60,6 @@ public final class ServiceWorkload implements SimWorkload, State {
     private final Map<ServiceAudit.Key, SimWatcher> watchers = new LinkedHashMap<>();
     private RoutingTable routing = RoutingTable.EMPTY;
     private long routingIndex;
-    private int clusterVersion;
     private final ClusterInspector inspector;
     private final RequestClient requests;
     private final Model model;
@@ -132,7 +130,6 @@ public final class ServiceWorkload implements SimWorkload, State {
             if (view != null && view.index() > routingIndex) {
                 routing = view.routing();
                 routingIndex = view.index();
-                clusterVersion = view.version();
             }
         }
         return routing;
@@ -450,10 +447,7 @@ public final class ServiceWorkload implements SimWorkload, State {
             requests.sendUntilAnswered(
                     new SimulatedOperation(
                             () -> requests.groupOf(vshardOf(request.key()).value()),
-                            request.encode(
-                                    clusterVersion < ClusterVersion.V4
-                                            ? ServiceRequest.UNVERSIONED
-                                            : DataVersion.of(version, clusterVersion)),
+                            request.encode(DataVersion.of(version)),
                             session == null ? ReadLevel.LINEARIZABLE : null,
                             session,
                             then));

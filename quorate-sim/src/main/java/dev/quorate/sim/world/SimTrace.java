@@ -129,7 +129,6 @@ public final class SimTrace {
             case NodeInput.Cancel(long requestId) -> requestId * 83;
             case NodeInput.NotSent(var to, long requestId, boolean isLinked) ->
                     to.value() * 89 + requestId * 97 + (isLinked ? 1 : 0);
-            case NodeInput.ClockUnsupported(var peer) -> peer.value() * 89;
             case NodeInput.Persisted(long ticket) -> ticket * 41;
             case NodeInput.Opened(var group, long applied) -> group.value() * 43 + applied;
             case NodeInput.Applied applied ->

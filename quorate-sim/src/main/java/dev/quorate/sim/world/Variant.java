@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.SimConfig;
-import dev.quorate.types.ClusterVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,16 +93,6 @@ public record Variant(
     /// that aim at steps, and clients that repeat and abandon calls.
     public boolean isHarsh() {
         return edition >= 2;
-    }
-
-    /// The newest cluster version from which a run may upgrade. Earlier editions keep theirs, so
-    /// that a new version does not change what their seeds draw.
-    public int previousVersion() {
-        return switch (edition) {
-            case 1, 2 -> ClusterVersion.V5;
-            case 3 -> ClusterVersion.V6;
-            default -> ClusterVersion.V7;
-        };
     }
 
     /// Reduces the size of a run.

@@ -25,6 +25,9 @@ public final class World {
     /// The oldest build.
     public static final int OLD_BUILD = 1;
 
+    /// The build from which a rolling upgrade begins.
+    public static final int PREVIOUS_BUILD = ClusterVersion.OLDEST_SERVED;
+
     /// Supports one command more than [#OLD_BUILD].
     public static final int NEW_BUILD = ClusterVersion.LATEST;
 

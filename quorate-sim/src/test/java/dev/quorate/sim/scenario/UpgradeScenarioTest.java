@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// Checks rule R24.
 class UpgradeScenarioTest {
-    private static final int OLD = 1;
+    private static final int OLD = ClusterVersion.OLDEST_SERVED;
     private static final int NEW = ClusterVersion.LATEST;
 
     /// Clients of upgraded nodes send the new command at once. It is rejected until all nodes

@@ -17,8 +17,6 @@ import dev.quorate.transport.link.Background;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Checksums;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.Feature;
-import dev.quorate.wire.FeatureSet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -60,7 +58,6 @@ public final class BulkFetch implements BulkLinks.Transfer, TransferReader.End {
     private final LinkedBlockingDeque<Event> events = new LinkedBlockingDeque<>();
     private final AtomicBoolean over = new AtomicBoolean();
     private volatile @Nullable Channel stream;
-    private volatile boolean mayGrow;
     // used by the sink's thread only
     private long deliveredBytes;
     private int windowBytes = BulkLinks.WINDOW_BYTES;
@@ -95,9 +92,7 @@ public final class BulkFetch implements BulkLinks.Transfer, TransferReader.End {
     /// The stream is open: sends the request. On the event loop.
     ///
     /// @param prefix bytes to send before the request
-    /// @param features those that both nodes have
-    public void opened(Channel opened, ByteBuf prefix, @Nullable FeatureSet features) {
-        mayGrow = features != null && features.has(Feature.GROWING_WINDOWS);
+    public void opened(Channel opened, ByteBuf prefix) {
         stream = opened;
         if (over.get()) {
             prefix.release();
@@ -246,8 +241,7 @@ public final class BulkFetch implements BulkLinks.Transfer, TransferReader.End {
         if (takenOfWindow < windowBytes) {
             return 0;
         }
-        boolean grows =
-                mayGrow && waitedNanos >= STARVED_NANOS && windowBytes < BulkLinks.WINDOW_BYTES_MAX;
+        boolean grows = waitedNanos >= STARVED_NANOS && windowBytes < BulkLinks.WINDOW_BYTES_MAX;
         int more = grows ? windowBytes : 0;
         windowBytes += more;
         takenOfWindow = 0;

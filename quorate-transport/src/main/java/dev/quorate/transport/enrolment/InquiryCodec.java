@@ -53,8 +53,7 @@ public final class InquiryCodec {
         });
     }
 
-    /// Encodes a notice. It begins like an inquiry without a certificate request, which earlier
-    /// releases refuse.
+    /// Encodes a notice. It begins like an inquiry without a certificate request.
     public static byte[] encode(MemberNotice notice) {
         return EnrolmentCodec.bytes(out -> {
             EnrolmentCodec.blob(Bytes.EMPTY, out);

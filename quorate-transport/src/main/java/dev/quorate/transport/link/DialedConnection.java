@@ -9,7 +9,6 @@ import dev.quorate.transport.tls.PeerTrust.Standing;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -109,12 +108,6 @@ public final class DialedConnection {
     /// Address that was dialled.
     public InetSocketAddress address() {
         return address;
-    }
-
-    /// What both nodes support, or null before the peer's hello.
-    public @Nullable FeatureSet features() {
-        Hello theirs = answer;
-        return theirs == null ? null : context.hello().common(theirs);
     }
 
     /// The peer's hello, or null before it arrives.
@@ -359,9 +352,7 @@ public final class DialedConnection {
     /// refuses this node if it restarts with a shorter journal (rule R7).
     private void sendJournalPosition() {
         JournalPosition now = context.journal();
-        if (answer != null
-                && now.compareTo(sentJournal) > 0
-                && context.hello().acceptsJournalReports(answer)) {
+        if (answer != null && now.compareTo(sentJournal) > 0) {
             sentJournal = now;
             var _ = write(0, Unpooled.wrappedBuffer(JournalFrame.of(now)));
         }

@@ -8,7 +8,6 @@ import dev.quorate.transport.failure.CloseReason;
 import dev.quorate.transport.failure.RefusalCode;
 import dev.quorate.transport.failure.Refused;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -75,7 +74,6 @@ final class DialedLink implements DialedConnection.Owner {
     private long rekeyAfterNanos = System.nanoTime();
     // written by the event loop only; read by any thread for statistics
     private volatile @Nullable DialedConnection current;
-    private volatile @Nullable FeatureSet features;
     private volatile boolean up;
     private volatile InetSocketAddress knownAddress;
 
@@ -171,9 +169,9 @@ final class DialedLink implements DialedConnection.Owner {
         return true;
     }
 
-    /// Features that both sides support, or null while the link is down. From any thread.
-    @Nullable FeatureSet features() {
-        return features;
+    /// From any thread.
+    boolean isUp() {
+        return up;
     }
 
     /// Address on which the peer serves bulk transfers, or null if unknown. From any thread.
@@ -200,7 +198,6 @@ final class DialedLink implements DialedConnection.Owner {
                     case OPEN -> LinkStats.Reach.UNREACHABLE;
                     case PROBING -> LinkStats.Reach.PROBING;
                 },
-                routes.features(peer),
                 connection == null ? 0 : connection.rttMicros(),
                 bytesOut.sum(),
                 framesOut.sum(),
@@ -346,8 +343,6 @@ final class DialedLink implements DialedConnection.Owner {
     public void up(DialedConnection connection) {
         breaker.succeeded();
         addresses.found(connection.address());
-        Hello answer = connection.answer();
-        features = answer == null ? null : context.hello().common(answer);
         if (connection == successor) {
             succeed(connection);
         } else if (!up) {
@@ -355,7 +350,7 @@ final class DialedLink implements DialedConnection.Owner {
         }
         if (!up) {
             up = true;
-            routes.linkUp(peer, features);
+            routes.linkUp(peer);
         }
     }
 
@@ -422,7 +417,6 @@ final class DialedLink implements DialedConnection.Owner {
         giveUpSuccessor("the link to " + peer + " was lost");
         boolean wasUp = up;
         up = false;
-        features = null;
         queue.clear();
         if (wasUp) {
             losses.increment();

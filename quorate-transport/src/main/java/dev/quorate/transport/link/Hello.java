@@ -2,15 +2,15 @@ package dev.quorate.transport.link;
 
 import dev.quorate.core.BootHistory;
 import dev.quorate.core.BootHistory.Boot;
+import dev.quorate.transport.Links;
 import dev.quorate.transport.LinksOptions;
 import dev.quorate.transport.failure.MessageText;
 import dev.quorate.transport.failure.RefusalCode;
 import dev.quorate.transport.failure.Refused;
 import dev.quorate.types.ClusterId;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.Feature;
-import dev.quorate.wire.FeatureSet;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -33,7 +33,7 @@ import java.util.List;
 /// Little-endian; unknown extensions are skipped. A refusal is not a frame: the connection is
 /// closed with a [RefusalCode] and a message.
 ///
-/// @param features one bit per optional feature of the sender; unknown ones are ignored
+/// @param features bits that this build sends, and does not read
 /// @param nonce random for each start, to distinguish two processes with the same boot epoch
 /// @param bulkPort port for bulk transfers, at the address of the links; 0 for none
 /// @param earlier earlier boots of the sender, newest first, with the ends of their journals
@@ -54,6 +54,9 @@ public record Hello(
     /// Longest accepted hello, in bytes.
     public static final int BYTES_MAX = 1024;
 
+    /// A node of release 0.4.0 sends some frames only to peers that announce these bits.
+    private static final long FEATURES = (1 << 17) - 1;
+
     private static final byte TYPE = 1;
     private static final int BULK_PORT = 1;
     private static final int EARLIER = 2;
@@ -71,9 +74,9 @@ public record Hello(
         long configured = options.lineage().nonce();
         long nonce = configured == 0 ? new SecureRandom().nextLong() : configured;
         return new Hello(
-                FeatureSet.PROTOCOL_MIN,
-                options.offered().protocol(),
-                options.offered().bits(),
+                Links.PROTOCOL,
+                Links.PROTOCOL,
+                FEATURES,
                 options.cluster(),
                 options.self(),
                 options.bootEpoch(),
@@ -81,7 +84,7 @@ public record Hello(
                 options.build(),
                 0,
                 options.lineage().earlier(),
-                options.clusterVersionMax());
+                ClusterVersion.LATEST);
     }
 
     /// Copy with a port for bulk transfers.
@@ -98,27 +101,6 @@ public record Hello(
                 port,
                 earlier,
                 clusterVersionMax);
-    }
-
-    /// Newest cluster version that the sender may be used with. Builds that do not announce it stop
-    /// by themselves when the cluster is too new for them, except those of the first release.
-    int clusterVersionLimit() {
-        if (clusterVersionMax > 0) {
-            return clusterVersionMax;
-        }
-        boolean isFirstRelease = (features & Feature.PEER_ADDRESSES.bit()) == 0;
-        return isFirstRelease ? 1 : Integer.MAX_VALUE;
-    }
-
-    /// Whether an accepted peer supports reports of this node's journal position.
-    boolean acceptsJournalReports(Hello theirs) {
-        return common(theirs).has(Feature.LOSSES);
-    }
-
-    /// Features that both this node and an accepted peer support.
-    FeatureSet common(Hello theirs) {
-        return new FeatureSet(protocolMax, features)
-                .common(new FeatureSet(theirs.protocolMax, theirs.features));
     }
 
     /// Encodes the hello as a frame, including its length.

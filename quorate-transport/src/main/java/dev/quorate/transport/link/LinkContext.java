@@ -9,6 +9,7 @@ import dev.quorate.transport.failure.RefusalLog;
 import dev.quorate.transport.failure.Refused;
 import dev.quorate.transport.tls.OwnKey;
 import dev.quorate.transport.tls.PeerTrust;
+import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.JournalPosition;
 import dev.quorate.types.NodeId;
 import io.netty.handler.codec.quic.QuicSslContext;
@@ -88,10 +89,17 @@ public final class LinkContext {
     }
 
     /// Refuses a build that does not support the cluster version: it might apply commands that it
-    /// cannot read as failed ones, and differ from the other replicas.
+    /// cannot read as failed ones, and differ from the other replicas. Builds before 0.4.0 are
+    /// always refused (rule O3).
     void checkBuild(Hello theirs) throws Refused {
         int version = options.pins().clusterVersion();
-        int limit = theirs.clusterVersionLimit();
+        int limit = theirs.clusterVersionMax();
+        if (limit < ClusterVersion.OLDEST_SERVED) {
+            throw new Refused(
+                    RefusalCode.PROTOCOL,
+                    "node %d runs a release before 0.4.0, and node %d links to none of those. Stop all nodes and start them with the new release, or upgrade to 0.4.0 first"
+                            .formatted(theirs.node().value(), options.self().value()));
+        }
         if (version > limit) {
             throw new Refused(
                     RefusalCode.PROTOCOL,

@@ -9,10 +9,9 @@ import dev.quorate.transport.failure.Refused;
 import dev.quorate.transport.link.RelayFrames.RelayEnvelope;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.Feature;
-import dev.quorate.wire.FeatureSet;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +31,8 @@ final class LinkRoutes {
     private final Router router;
     private final Map<NodeId, Hop> hops = new ConcurrentHashMap<>();
 
-    /// Common features, by the hello in each peer's latest probe.
-    private final Map<NodeId, FeatureSet> probed = new ConcurrentHashMap<>();
+    /// The peers whose hello has arrived in a probe.
+    private final Set<NodeId> probed = ConcurrentHashMap.newKeySet();
 
     /// @param sinceNanos since when the peer has been reached directly, or through relays
     private record Hop(NodeId node, long sinceNanos) {}
@@ -68,14 +67,14 @@ final class LinkRoutes {
         return isQueued;
     }
 
-    /// See [Links#features].
-    @Nullable FeatureSet features(NodeId peer) {
+    /// See [Links#isLinked].
+    boolean isLinked(NodeId peer) {
         Hop hop = hops.get(peer);
         if (hop != null && !hop.node().equals(peer)) {
-            return probed.get(peer);
+            return probed.contains(peer);
         }
         DialedLink link = links.get(peer);
-        return link == null ? null : link.features();
+        return link != null && link.isUp();
     }
 
     /// The relay through which a peer is reached; null if none is used.
@@ -96,8 +95,8 @@ final class LinkRoutes {
         probed.remove(peer);
     }
 
-    synchronized void linkUp(NodeId peer, @Nullable FeatureSet common) {
-        router.linkUp(System.nanoTime(), peer, common != null && common.has(Feature.RELAYS));
+    synchronized void linkUp(NodeId peer) {
+        router.linkUp(System.nanoTime(), peer);
     }
 
     synchronized void linkDown(NodeId peer, String cause) {
@@ -169,7 +168,7 @@ final class LinkRoutes {
                         probe.origin(),
                         theirs.nonce(),
                         JournalFrame.decode(in.slice(0, JournalFrame.BYTES)));
-        probed.put(probe.origin(), context.hello().common(theirs));
+        probed.add(probe.origin());
     }
 
     private final class RouterPort implements Router.Port {

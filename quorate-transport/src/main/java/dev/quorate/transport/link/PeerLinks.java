@@ -6,7 +6,6 @@ import dev.quorate.transport.Links;
 import dev.quorate.transport.RelayStats;
 import dev.quorate.transport.failure.Refused;
 import dev.quorate.types.NodeId;
-import dev.quorate.wire.FeatureSet;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
@@ -76,9 +75,9 @@ public final class PeerLinks implements Acceptor.Handler {
         return others;
     }
 
-    /// See [Links#features].
-    public @Nullable FeatureSet features(NodeId peer) {
-        return routes.features(peer);
+    /// See [Links#isLinked].
+    public boolean isLinked(NodeId peer) {
+        return routes.isLinked(peer);
     }
 
     /// Address on which a peer serves bulk transfers, or null if unknown.

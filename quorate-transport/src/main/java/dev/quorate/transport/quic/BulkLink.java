@@ -145,10 +145,7 @@ final class BulkLink implements DialedConnection.Owner {
 
     private void opened(DialedConnection connection, QuicStreamChannel stream, BulkFetch fetch) {
         var _ = stream.closeFuture().addListener(_ -> streamEnded(connection));
-        fetch.opened(
-                stream,
-                Unpooled.wrappedBuffer(new byte[] {(byte) LaneReader.TRANSFER}),
-                connection.features());
+        fetch.opened(stream, Unpooled.wrappedBuffer(new byte[] {(byte) LaneReader.TRANSFER}));
     }
 
     private void streamEnded(DialedConnection connection) {

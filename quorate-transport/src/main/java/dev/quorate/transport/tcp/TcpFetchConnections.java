@@ -104,7 +104,7 @@ final class TcpFetchConnections implements FetchConnections {
             if (channel == null) {
                 throw new IllegalStateException("a connection without a channel");
             }
-            fetch.opened(channel, Unpooled.EMPTY_BUFFER, connected.features());
+            fetch.opened(channel, Unpooled.EMPTY_BUFFER);
         }
 
         @Override

@@ -76,11 +76,6 @@ class WireTest {
         ByteBuffer frame = hello.frame();
         assertThat(HexFormat.of().formatHex(bytes(frame))).endsWith("0302000300");
         assertThat(Hello.decode(frame.position(4).slice())).isEqualTo(hello);
-        assertThat(hello.clusterVersionLimit()).isEqualTo(3);
-        assertThat(
-                        new Hello(1, 2, 0, CLUSTER, N2, 5, 6, "old", 0, List.of(), 0)
-                                .clusterVersionLimit())
-                .isEqualTo(1);
     }
 
     @Test

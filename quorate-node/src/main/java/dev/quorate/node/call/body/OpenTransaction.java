@@ -71,12 +71,7 @@ final class OpenTransaction implements Transaction {
                     int version = service.commands().versionOf(command);
                     scope.requireActive(service, version, /* isWrite= */ true);
 
-                    int field =
-                            DataVersion.of(
-                                    version,
-                                    Math.max(
-                                            ClusterFeature.TRANSACTIONS.since(),
-                                            node.clusterVersion().getAsInt()));
+                    int field = DataVersion.of(version);
                     return apply(
                             service.name(),
                             copy,
@@ -122,12 +117,6 @@ final class OpenTransaction implements Transaction {
     public <R extends @Nullable Object> R ask(Entity<?> type, String key, Message<R> message) {
         scope.requireInside();
         EntityCall<R> call = EntityCall.of(node.machines(), type, key, message, null);
-        if (!ClusterFeature.ENTITIES.isIn(node.clusterVersion().getAsInt())) {
-            throw scope.abort(
-                    BodyScope.rejection(
-                            Outcome.Code.UNSUPPORTED,
-                            "entities need cluster version 5: see `quorate upgrade`"));
-        }
         scope.requireActive(type.name(), call.request().version(), call.handler().isWrite());
         usedServices.add(type.name());
         scope.locks(key);

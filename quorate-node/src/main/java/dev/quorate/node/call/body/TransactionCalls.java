@@ -337,8 +337,7 @@ public final class TransactionCalls {
 
     /// Whether the leader of these slots would need no locks.
     private boolean mayBeEffect(SlotSet slots) {
-        if (node.entities() == null
-                || !ClusterFeature.GROUP_EFFECTS.isIn(node.clusterVersion().getAsInt())) {
+        if (node.entities() == null) {
             return slots.size() == 1;
         }
         List<GroupId> owners = node.owners().get();

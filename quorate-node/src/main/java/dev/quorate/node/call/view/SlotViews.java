@@ -75,7 +75,7 @@ public final class SlotViews implements AutoCloseable {
 
     /// Locks the slots, opens the views and ends the locks. Views that no caller gets expire.
     ///
-    /// @param cluster a node with queries, at cluster version 5 or later
+    /// @param cluster a node with queries
     /// @return as [TransactionRunner#run]
     public static CompletableFuture<SlotViews> open(
             Cluster cluster,

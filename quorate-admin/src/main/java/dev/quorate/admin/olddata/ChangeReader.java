@@ -1,4 +1,4 @@
-package dev.quorate.admin.backup;
+package dev.quorate.admin.olddata;
 
 import dev.quorate.backup.RowChange;
 import dev.quorate.node.archive.SavedUsers;
@@ -17,7 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads archived changes from a position on, to their end or the first damage: the changes after
 /// it cannot be used. The incomplete last frame of a killed or running writer is no damage.
-final class ChangeReader implements AutoCloseable {
+public final class ChangeReader implements AutoCloseable {
+    static final int MAGIC = 0x51434847;
+    static final int VERSION = 2;
+    static final int UNTIL = 2;
+    static final int USERS = 3;
+
     /// Largest frame that is possible: some changes, and one with the longest value.
     private static final int FRAME_BYTES_MAX = 2 * Limits.VALUE_BYTES_MAX;
 
@@ -37,13 +42,13 @@ final class ChangeReader implements AutoCloseable {
 
     private @Nullable String damage;
 
-    ChangeReader(Path backups, ChangePosition from) throws IOException {
+    /// Opens the files of a directory for backups.
+    public ChangeReader(Path backups, ChangePosition from) throws IOException {
         this.backups = backups;
         position = from;
         int last = from.file();
-        for (Path path : BackupTargets.list(ChangePosition.directory(backups))) {
-            ChangePosition start = ChangePosition.ofFile(path);
-            if (start != null && start.isNeededFor(from)) {
+        for (ChangePosition start : new ChangeFiles(backups).list()) {
+            if (start.isNeededFor(from)) {
                 last = Math.max(last, start.file());
             }
         }
@@ -53,20 +58,21 @@ final class ChangeReader implements AutoCloseable {
     /// Some changes, a change of users, or the end of a round.
     ///
     /// @param untilMicros all changes up to this log time were read; 0 if that is not known
-    record Frame(List<RowChange> changes, long untilMicros, SavedUsers.@Nullable Since users) {}
+    public record Frame(
+            List<RowChange> changes, long untilMicros, SavedUsers.@Nullable Since users) {}
 
     /// The end of what was read.
-    ChangePosition position() {
+    public ChangePosition position() {
         return position;
     }
 
     /// Why [#next] has returned null before the end of the sequence; null if it has not.
-    @Nullable String damage() {
+    public @Nullable String damage() {
         return damage;
     }
 
     /// The next frame; null at the end, after which it must not be called.
-    @Nullable Frame next() throws IOException {
+    public @Nullable Frame next() throws IOException {
         while (true) {
             DataInputStream in = file == null ? open() : file;
             if (in == null) {
@@ -103,7 +109,7 @@ final class ChangeReader implements AutoCloseable {
         int magic = in.readInt();
         int version = in.readByte();
         long expected = in.readLong();
-        if (magic != ChangeWriter.MAGIC || version < 1 || version > ChangeWriter.VERSION) {
+        if (magic != MAGIC || version < 1 || version > VERSION) {
             damage = path + " is damaged, or has a format that only a newer build reads";
             return null;
         }
@@ -138,8 +144,8 @@ final class ChangeReader implements AutoCloseable {
         position = position.at(position.offset() + PREFIX_BYTES + length);
         BytesReader frame = new BytesReader(Bytes.wrap(content));
         return switch (frame.u8()) {
-            case ChangeWriter.UNTIL -> new Frame(List.of(), frame.i64(), null);
-            case ChangeWriter.USERS ->
+            case UNTIL -> new Frame(List.of(), frame.i64(), null);
+            case USERS ->
                     new Frame(
                             List.of(),
                             0,
@@ -176,7 +182,7 @@ final class ChangeReader implements AutoCloseable {
                         .put(rest)
                         .array();
         for (int at = PREFIX_BYTES; at + UNTIL_BYTES <= all.length; at++) {
-            if (all[at] == ChangeWriter.UNTIL
+            if (all[at] == UNTIL
                     && Checksums.crc32c(ByteBuffer.wrap(all, at, UNTIL_BYTES))
                             == ByteBuffer.wrap(all).getInt(at - PREFIX_BYTES)) {
                 return true;

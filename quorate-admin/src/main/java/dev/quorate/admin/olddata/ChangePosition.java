@@ -1,4 +1,4 @@
-package dev.quorate.admin.backup;
+package dev.quorate.admin.olddata;
 
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// @param sequence name of the files that follow each other without a gap
 /// @param file number of the file in the sequence
 /// @param offset in the file, in bytes
-record ChangePosition(String sequence, int file, long offset) {
+public record ChangePosition(String sequence, int file, long offset) {
     private static final Pattern TEXT = Pattern.compile("(.+)-(\\d{5,9}):(\\d{1,18})");
     private static final Pattern NAME = Pattern.compile("(.+)-(\\d{5,9})");
 
     /// The directory with the changes.
-    static Path directory(Path backups) {
+    public static Path directory(Path backups) {
         return backups.resolve("changes");
     }
 
@@ -28,7 +28,7 @@ record ChangePosition(String sequence, int file, long offset) {
     }
 
     /// Reads what [#toString] wrote; null for another text.
-    static @Nullable ChangePosition of(String text) {
+    public static @Nullable ChangePosition of(String text) {
         Matcher parts = TEXT.matcher(text);
         return parts.matches()
                 ? new ChangePosition(
@@ -44,7 +44,7 @@ record ChangePosition(String sequence, int file, long offset) {
     }
 
     /// Whether reading the same sequence up to `end` has reached this position.
-    boolean isReachedBy(ChangePosition end) {
+    public boolean isReachedBy(ChangePosition end) {
         return end.isNeededFor(this) && (file < end.file || offset <= end.offset);
     }
 

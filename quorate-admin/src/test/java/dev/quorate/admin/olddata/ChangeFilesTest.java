@@ -1,11 +1,10 @@
-package dev.quorate.admin.backup;
+package dev.quorate.admin.olddata;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.backup.RowChange;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.Hash64;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -32,7 +31,7 @@ class ChangeFilesTest {
         ChangePosition start;
         ChangePosition middle = null;
         ChangePosition end;
-        try (ChangeWriter out = new ChangeWriter(directory, true)) {
+        try (ChangeWriter out = new ChangeWriter(directory)) {
             start = out.position();
             for (int round = 1; round <= ROUNDS; round++) {
                 List<RowChange> changes = new ArrayList<>();
@@ -68,7 +67,7 @@ class ChangeFilesTest {
     void aFileThatWasCutIsNoticedAlsoBetweenTwoFrames() throws Exception {
         List<ChangePosition> positions = new ArrayList<>();
         long until = 0;
-        try (ChangeWriter out = new ChangeWriter(directory, true)) {
+        try (ChangeWriter out = new ChangeWriter(directory)) {
             while (out.position().file() == 0) {
                 positions.add(out.position());
                 until++;
@@ -88,7 +87,7 @@ class ChangeFilesTest {
     @Test
     void everyFlippedBitIsDamageButNoInterruptedWriteIs() throws Exception {
         ChangePosition start;
-        try (ChangeWriter out = new ChangeWriter(directory, true)) {
+        try (ChangeWriter out = new ChangeWriter(directory)) {
             out.write(List.of(), 1);
             start = out.position();
             out.write(List.of(new RowChange(2, KEY, KEY)), 2);
@@ -147,14 +146,21 @@ class ChangeFilesTest {
     }
 
     @Test
-    void changesOfVersion5NeedThatVersion() throws Exception {
-        try (ChangeWriter out = new ChangeWriter(directory, true)) {
-            out.recordVersion(ClusterVersion.V4);
-            ChangeWriter.requireVersion(directory, ClusterVersion.V4);
-            out.recordVersion(ClusterVersion.V5);
+    void theFilesEndWithTheLastCompleteRoundOfTheirWriter() throws Exception {
+        ChangeFiles files = new ChangeFiles(directory);
+        String sequence;
+        try (ChangeWriter out = new ChangeWriter(directory)) {
+            out.write(List.of(), 10);
+            out.write(List.of(), 20);
+            sequence = out.position().sequence();
+            Files.write(out.position().path(directory), new byte[3], StandardOpenOption.APPEND);
         }
-        ChangeWriter.requireVersion(directory, ClusterVersion.V5);
-        assertThatThrownBy(() -> ChangeWriter.requireVersion(directory, ClusterVersion.V4))
-                .hasMessageContaining("needs cluster version 5");
+        assertThat(files.areOf("id")).isFalse();
+        String lineage = Long.toHexString(Hash64.of(Bytes.utf8("first")));
+        Files.write(directory.resolve("changes/writer"), List.of("id", sequence, lineage));
+
+        assertThat(files.areOf("id")).isTrue();
+        assertThat(files.endMicros("first")).hasValue(20);
+        assertThat(files.endMicros("restored")).isEmpty();
     }
 }

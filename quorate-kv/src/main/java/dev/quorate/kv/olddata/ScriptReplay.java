@@ -1,4 +1,4 @@
-package dev.quorate.kv.state;
+package dev.quorate.kv.olddata;
 
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.kv.keyspace.Work;
@@ -10,9 +10,9 @@ import org.slf4j.LoggerFactory;
 
 /// Stops a replica before it writes what the WebAssembly engine of cluster versions up to 3 may not
 /// have written (ADR 25). Other replicas may have applied the same entry with that engine.
-final class ScriptReplay {
+public final class ScriptReplay {
     /// The system property that turns the stop into a warning.
-    static final String INEXACT = "quorate.scripts.inexactReplay";
+    public static final String INEXACT = "quorate.scripts.inexactReplay";
 
     private static final Logger LOG = LoggerFactory.getLogger(ScriptReplay.class);
 
@@ -21,7 +21,7 @@ final class ScriptReplay {
     /// Called before a command of a script writes.
     ///
     /// @param stepsMax that the former engine has certainly allowed the script
-    static void beforeWrite(LuaMeter meter, long stepsMax) {
+    public static void beforeWrite(LuaMeter meter, long stepsMax) {
         String doubt = meter.formerStepsMax() > stepsMax ? "its number of steps" : meter.doubt();
         if (doubt != null) {
             stop(doubt);
@@ -29,14 +29,14 @@ final class ScriptReplay {
     }
 
     /// Called after a write in an entry, for which earlier scripts may have left too few steps.
-    static void checkSteps(Work work) {
+    public static void checkSteps(Work work) {
         if (work.isInDoubt()) {
             stop("the number of steps of an earlier script");
         }
     }
 
     /// Called after a script that may write has ended without a write that is in doubt.
-    static void ended(LuaMeter meter, Bytes text) {
+    public static void ended(LuaMeter meter, Bytes text) {
         if (meter.doubt() != null) {
             LOG.warn(
                     "Script {} of cluster version 3 or earlier depended on {} after its last write:"

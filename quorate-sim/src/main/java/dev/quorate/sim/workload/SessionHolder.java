@@ -14,6 +14,10 @@ import java.util.function.BooleanSupplier;
 public final class SessionHolder {
     private static final long MILLI = 1_000_000;
     private static final Duration WAIT = Duration.ofSeconds(2);
+
+    /// After this time a client's request for a timed lock expires (rule C9).
+    private static final long TIMED_REQUEST_MICROS = 15_000_000;
+
     private static final SessionNodes.User USER = new SessionNodes.User("shop");
     private static final SessionNodes.User STRANGER = new SessionNodes.User("stranger");
 
@@ -146,8 +150,9 @@ public final class SessionHolder {
         String holder = session + " " + ++number;
         Duration time = Duration.ofMillis(1 + cluster.random().nextInt(3_000));
         String name = cluster.hasEdition(4) && number % 2 == 0 ? SessionCheck.CLAIMED : "job";
+        long expiryMicros = cluster.simulation().trueTimeMicros() + TIMED_REQUEST_MICROS;
         nodes.send(
-                node -> node.hold(USER, name, holder, time),
+                node -> node.hold(USER, name, holder, time, expiryMicros),
                 _ -> {
                     keep(name, holder, 1, time, time);
                     keep(name, holder, 2, Duration.ZERO, time);

@@ -68,8 +68,9 @@ final class IndexCheck implements StateScan {
     }
 
     private long comparePage(ColumnIndex index, int rowsMax) throws IOException {
-        Set<String> changed =
-                vshard < view.progressOf(index).vshards() ? view.changedIn(index) : null;
+        // an audit finds the same differences, and repairs them while the index serves
+        boolean isDue = vshard < view.progressOf(index).vshards() && !view.isAudited(index);
+        Set<String> changed = isDue ? view.changedIn(index) : null;
         if (changed == null) {
             indexes.remove();
             vshard = 0;

@@ -28,6 +28,12 @@ final class IndexedView implements AutoCloseable {
         return pinned.state().of(index, rows.marks());
     }
 
+    /// Whether it is being compared with its rows after a change of the program (rule X10).
+    boolean isAudited(ColumnIndex index) {
+        IndexState.Progress audit = pinned.state().progress().get(index.auditField());
+        return audit != null && !audit.isReady();
+    }
+
     /// The vShards among some in which an index is complete (rule X6).
     VShardSet readyIn(ColumnIndex index, VShardSet asked) {
         IndexState.Progress progress = progressOf(index);

@@ -36,6 +36,7 @@ module dev.quorate.node {
     exports dev.quorate.node.archive to
             com.fasterxml.jackson.databind,
             dev.quorate.admin,
+            dev.quorate.entities,
             quorate.app;
     exports dev.quorate.node.backup to
             dev.quorate.admin,
@@ -61,7 +62,8 @@ module dev.quorate.node {
             dev.quorate.admin,
             quorate.app;
     exports dev.quorate.node.json to
-            dev.quorate.admin;
+            dev.quorate.admin,
+            dev.quorate.entities;
     exports dev.quorate.node.memory to
             dev.quorate.listener,
             dev.quorate.rows,

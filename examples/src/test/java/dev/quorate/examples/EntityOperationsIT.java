@@ -171,8 +171,7 @@ class EntityOperationsIT {
 
     record Now() implements Read<Instant> {}
 
-    private static void awaitProblem(Quorate node, NodeAdmin admin, String... parts)
-            throws IOException {
+    static void awaitProblem(Quorate node, NodeAdmin admin, String... parts) throws IOException {
         String token = Files.readString(node.config().directory().resolve("admin.token")).strip();
         await().atMost(LIMIT)
                 .untilAsserted(() -> {
@@ -255,7 +254,7 @@ class EntityOperationsIT {
                 NodeAdmin admin = admin(node)) {
             node.entity(before, "ada").withDeadline(LIMIT).ask(new Arm());
             await().atMost(LIMIT)
-                    .until(() -> ProgramShapes.isStored(node.metadata().view(), "note"));
+                    .until(() -> ProgramShapes.stored(node.metadata().view(), "note") != null);
             command(0, node, admin, "backup", backups);
         }
         Entity<Memo> after = Entity.of("note", new Memo("")).onWrite(Arm.class, (_, _) -> 0L);
@@ -301,7 +300,7 @@ class EntityOperationsIT {
         try (Quorate node = Quorate.startSingle(directory, Entities.of(BOOK))) {
             node.entity(BOOK, "cash").withDeadline(LIMIT).ask(new Ledger.Open("ada", 10));
             await().atMost(LIMIT)
-                    .until(() -> ProgramShapes.isStored(node.metadata().view(), "book"));
+                    .until(() -> ProgramShapes.stored(node.metadata().view(), "book") != null);
         }
         Entities without = Entities.of(Counter.COUNTER);
         assertThatThrownBy(() -> Quorate.startSingle(directory, without).close())

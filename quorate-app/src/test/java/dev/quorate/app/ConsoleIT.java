@@ -24,6 +24,7 @@ import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.entity.wire.BackfillReport;
 import dev.quorate.message.Write;
 import dev.quorate.node.Quorate;
 import java.io.IOException;
@@ -289,12 +290,17 @@ class ConsoleIT {
                                                 List.of(
                                                         new EntitiesService.ListedType(
                                                                 MARKUP + "#once", 1200, 4096)),
-                                                "")),
+                                                "",
+                                                List.of(
+                                                        new BackfillReport(
+                                                                "user", MARKUP, "running", 42, 0,
+                                                                List.of())))),
                                 ReportJson.write(
                                         new OutboxService.OutboxDocument(
                                                 List.of(), List.of(), "", "", List.of(MARKUP)))));
         awaitText("#outbox", "paused classes of tasks: " + MARKUP);
         awaitText("#entities", MARKUP + " (idempotency keys)1,200");
+        awaitText("#backfills", MARKUP + "running42 %");
         verifyLayout("entities");
     }
 

@@ -102,7 +102,7 @@ class EntityFeedTest {
                     .hasMessageContaining("--continuous");
             node.entity(CART, "ada").ask(new Put("tea", 1));
             await().atMost(Clusters.READY)
-                    .until(() -> ProgramShapes.isStored(node.metadata().view(), "cart"));
+                    .until(() -> ProgramShapes.stored(node.metadata().view(), "cart") != null);
             client.call(
                     new AdminEndpoint(admin.url(), AdminToken.read(home)),
                     AdminApi.ARCHIVE_START,

@@ -22,7 +22,10 @@ public enum ClusterFeature {
 
     /// Closed clusters that end their claims and refuse changes of users, and manifests with timed
     /// locks. Before, claims outlast the closing.
-    COMPLETE_CLOSING(ClusterVersion.V8);
+    COMPLETE_CLOSING(ClusterVersion.V8),
+
+    /// Backfills, and the check of all stored values in the background.
+    BACKFILLS(ClusterVersion.V8);
 
     private final int since;
 

@@ -3,6 +3,7 @@ package dev.quorate.entities;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.entities.machine.HostedEntities;
+import dev.quorate.entities.machine.SampleStore;
 import dev.quorate.entities.machine.TableHost;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityType;
@@ -152,6 +153,7 @@ public final class Entities implements StateMachineFactory, EntityHost.Unopened 
         HostedEntities host =
                 new HostedEntities(types, retired, hostTables(), store, () -> storage(config));
         host.keepIndexesIn(directory.indexes());
+        host.keepSamplesIn(SampleStore.in(directory.samples()));
         host.runIn(HandlerContext.STARTING);
         return host;
     }

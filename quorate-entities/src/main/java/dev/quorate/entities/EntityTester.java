@@ -12,7 +12,12 @@ import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.message.Message;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
+import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.call.EntityCall;
+import dev.quorate.node.objects.DirectoryStore;
+import dev.quorate.node.objects.Keyring;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -81,6 +86,48 @@ public final class EntityTester<S> {
     /// The entities of another hosted type, with the same state and time.
     public <T> EntityTester<T> with(Entity<T> other) {
         return new EntityTester<>(other, log);
+    }
+
+    /// Continues with the next program on a copy of the same entities, after the checks of a node's
+    /// start. Backfills wait for [#backfill].
+    ///
+    /// @throws EntityException if a node would refuse it
+    public <T> EntityTester<T> deploy(Entity<T> next) {
+        return deploy(next, Entities.of(next));
+    }
+
+    /// Deploys a program with several types.
+    ///
+    /// @param all includes `next`
+    public <T> EntityTester<T> deploy(Entity<T> next, Entities all) {
+        return new EntityTester<>(next, log.deploy(all.inMemory()));
+    }
+
+    /// Runs the backfills of the type on all its entities, in their order.
+    ///
+    /// @throws EntityException at the first entity on which one fails
+    public void backfill() {
+        log.failures.clear();
+        log.backfill(type.type());
+    }
+
+    /// Checks a program against a backup of its cluster, without a node: the stored names, the
+    /// backfills that it requires, and that it reads back every value, message and task.
+    ///
+    /// @param backup the directory of a backup that is not encrypted
+    /// @param tasks those that the program registers
+    /// @throws EntityException with keys and paths, if it would misread anything
+    public static void checkBackup(Path backup, Entities program, Tasks tasks) throws IOException {
+        BackupCheck.run(new StoredBackup(new DirectoryStore(backup), Keyring.NONE), program, tasks);
+    }
+
+    /// Checks a program against an encrypted backup.
+    ///
+    /// @param keys the file of its `--key-file`
+    public static void checkBackup(Path backup, Path keys, Entities program, Tasks tasks)
+            throws IOException {
+        BackupCheck.run(
+                new StoredBackup(new DirectoryStore(backup), Keyring.read(keys)), program, tasks);
     }
 
     /// Sends a message. A write takes a microsecond.

@@ -7,14 +7,26 @@ import dev.quorate.effect.Evaluation;
 import dev.quorate.effect.EvaluationBatch;
 import dev.quorate.entities.machine.EntityMachine;
 import dev.quorate.entities.machine.HostedEntities;
+import dev.quorate.entities.machine.SampleStore;
 import dev.quorate.entities.machine.TestedOutbox;
+import dev.quorate.entities.machine.TestedValues;
+import dev.quorate.entity.Backfill;
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.EntityType;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.call.EntityCall;
+import dev.quorate.node.call.ProgramRecord;
+import dev.quorate.node.call.ProgramShapes;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// One machine on the heap, and what its leader would do, for an [EntityTester]. Not thread-safe.
@@ -23,15 +35,105 @@ final class TestedLog implements TestedOutbox.Log {
     final EntityMachine machine;
     final TestedOutbox outbox;
     final List<Throwable> failures = new ArrayList<>();
+    private final SampleStore samples;
+    private final ProgramShapes shapes;
+
+    /// The digests of the programs that have had these rows.
+    private final Set<Long> programs = new HashSet<>();
+
+    private final Set<ProgramRecord.Step> ended = new HashSet<>();
     private long index;
     private long micros;
 
     TestedLog(HostedEntities host, long startMicros) {
+        this(host, startMicros, null);
+    }
+
+    /// @param former the log whose rows it continues; null for none
+    private TestedLog(HostedEntities host, long startMicros, @Nullable TestedLog former) {
         this.host = host;
+        samples = former == null ? SampleStore.onHeap() : former.samples;
+        shapes = new ProgramShapes(host);
+        programs.add(shapes.digest());
+        host.keepSamplesIn(samples);
         machine = host.open(new GroupId(1));
         machine.logTo((_, cause) -> failures.add(cause));
         outbox = host.testOutbox(machine, this);
-        var _ = apply(EffectCommands.MARKER, startMicros);
+        if (former == null) {
+            var _ = apply(EffectCommands.MARKER, startMicros);
+        } else {
+            index = former.index;
+            micros = startMicros;
+            ByteArrayOutputStream copy = new ByteArrayOutputStream();
+            try (var rows = former.machine.checkpoint()) {
+                rows.writeTo(copy::write);
+            }
+            machine.restore(index, new ByteArrayInputStream(copy.toByteArray())::read);
+        }
+    }
+
+    /// A copy of these rows with another program, after the checks of a start.
+    TestedLog deploy(HostedEntities next) {
+        machine.takeSamples();
+        host.saveSamples();
+        TestedLog deployed = new TestedLog(next, micros, this);
+        boolean hasRun = programs.contains(deployed.shapes.digest());
+        List<String> all =
+                new ArrayList<>(
+                        hasRun ? List.of() : deployed.shapes.differencesFrom(shapes.asBackup()));
+        next.types()
+                .forEach((name, type) ->
+                        type.changes().required().stream()
+                                .filter(one ->
+                                        !ended.contains(ProgramRecord.Step.backfill(name, one)))
+                                .filter(_ -> machine.sizes().containsKey(name))
+                                .forEach(one ->
+                                        all.add(
+                                                "entity %s requires the backfill %s: call backfill() first"
+                                                        .formatted(name, one))));
+        refuse(
+                ProgramShapes.sentence(
+                        "the tester stores",
+                        all.isEmpty() ? next.differencesInSamples(hasRun) : all));
+        deployed.programs.addAll(programs);
+        ended.stream().filter(step -> deployed.knows(step)).forEach(deployed.ended::add);
+        return deployed;
+    }
+
+    private boolean knows(ProgramRecord.Step backfill) {
+        EntityType type = host.types().get(backfill.type());
+        return type != null
+                && (type.changes().backfill(backfill.name()) != null
+                        || type.changes().required().contains(backfill.name()));
+    }
+
+    /// @throws EntityException unless the refusal is empty
+    static void refuse(String refusal) {
+        if (!refusal.isEmpty()) {
+            throw new EntityException(EntityException.Kind.UNSTORABLE, refusal);
+        }
+    }
+
+    /// See [EntityTester#backfill].
+    void backfill(EntityType type) {
+        for (Backfill backfill : type.changes().backfills()) {
+            for (String key : new TestedValues(machine).keysOf(type.name())) {
+                try {
+                    var _ =
+                            EntityCall.valueOf(
+                                    type,
+                                    evaluate(
+                                            new EntityRequest.Fill(
+                                                    type.name(), key, backfill.name())));
+                } catch (EntityException failure) {
+                    throw new EntityException(
+                            failure.kind(),
+                            "key " + key + ": " + failure.getMessage(),
+                            failures.isEmpty() ? failure : failures.getLast().getCause());
+                }
+            }
+            ended.add(ProgramRecord.Step.backfill(type.name(), backfill.name()));
+        }
     }
 
     long micros() {

@@ -11,11 +11,10 @@ import dev.quorate.message.Write;
 import dev.quorate.node.EntityClient;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.call.ProgramShapes;
-import dev.quorate.node.json.Shape;
-import dev.quorate.node.json.ShapeFacts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,9 +37,13 @@ class WaitingShapesTest {
     }
 
     interface After {
-        record Charge(long price, int quantity) {}
+        record Bill(long price) {}
 
-        record Book(long price, int quantity) implements Write<Long> {}
+        record Book(int price) implements Write<Long> {
+            public Book {
+                price = Math.min(price, 1_000);
+            }
+        }
     }
 
     private static final Entity<Long> ORDER =
@@ -81,31 +84,34 @@ class WaitingShapesTest {
     void leaveATaskAndTwoMessages() {
         try (Quorate node = start(Entities.of(ORDER, LEDGER))) {
             assertThat(order(node)).isOne();
-            assertThat(ProgramShapes.isStored(node.metadata().view(), "order")).isTrue();
-            await().atMost(LIMIT)
-                    .until(() -> {
-                        var view = node.metadata().view();
-                        Shape ledger = ProgramShapes.stored(view, "ledger");
-                        return ProgramShapes.forBackup(view)
-                                        .keySet()
-                                        .containsAll(List.of("order", "task#Charge"))
-                                && ledger != null
-                                && ledger.toString().contains(ShapeFacts.WAITS);
-                    });
+            assertThat(ProgramShapes.stored(node.metadata().view(), "order")).isNotNull();
         }
     }
 
     @Test
-    void aChangedTaskOrMessageIsRefusedOnASingleNode() {
+    void aRenamedTaskNeedsAnAliasAndAWaitingMessageMustReadBack() {
+        CompletableFuture<Long> billed = new CompletableFuture<>();
+        Tasks renamed =
+                Tasks.of()
+                        .on(
+                                After.Bill.class,
+                                (_, bill) -> {
+                                    billed.complete(bill.price());
+                                    return null;
+                                });
         try (Quorate node = start(Entities.of(ORDER, LEDGER))) {
-            assertThatThrownBy(
-                            () -> node.register(Tasks.of().on(After.Charge.class, (_, _) -> null)))
-                    .hasMessageContaining("task Charge.quantity is new");
+            assertThatThrownBy(() -> node.register(renamed))
+                    .hasMessageContaining("task Charge is missing");
             await().atMost(LIMIT).until(() -> node.ended().isDone());
+        }
+        try (Quorate node = start(Entities.of(ORDER, LEDGER))) {
+            node.register(renamed.alias(After.Bill.class, "Charge"));
+            assertThat(billed).succeedsWithin(LIMIT).isEqualTo(1999L);
         }
         Entity<Long> changed = Entity.of("ledger", 0L).onWrite(After.Book.class, (_, _) -> 0L);
         assertThatThrownBy(() -> start(Entities.of(ORDER, changed)).close())
-                .hasMessageContaining("message Book.quantity is new");
+                .hasMessageContaining("entity order, key a")
+                .hasMessageContaining("message Book.price");
     }
 
     @Test

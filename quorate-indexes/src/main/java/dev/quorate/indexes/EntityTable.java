@@ -9,7 +9,6 @@ import dev.quorate.entity.EntityType;
 import dev.quorate.entity.Sorted;
 import dev.quorate.indexes.replica.HostedTables;
 import dev.quorate.indexes.replica.TableDefinition;
-import dev.quorate.node.json.PureFunctions;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.EntitySource;
 import dev.quorate.tables.InvalidInput;
@@ -71,7 +70,7 @@ public final class EntityTable<V> implements DeclaredTable {
     /// The same table with a column that a function computes, such as an address in lower case.
     ///
     /// @param column with a name that no component has
-    /// @param function must depend only on its argument; one that reads a clock is refused. It
+    /// @param function must depend only on its argument, and not on a clock or a setting. It
     ///   returns what a component of the column may be, or null. If it throws, the write is
     ///   refused. After a change of the source file that has it, each replica compares the column's
     ///   indexes before they serve again
@@ -87,14 +86,6 @@ public final class EntityTable<V> implements DeclaredTable {
             Column column,
             Class<T> type,
             ColumnFunction<? super V, ? extends @Nullable T> function) {
-        if (PureFunctions.dependsOnSurroundings(function)) {
-            throw new InvalidInput(
-                    InvalidInput.Problem.WRONG_TYPE,
-                    column.name(),
-                    "its function reads a clock, random numbers or the machine's time zone, so an"
-                        + " index would disagree with it; make the time a column and compare it in"
-                        + " the filter, or name the zone");
-        }
         return new EntityTable<>(
                 definition.computed(column, type, (Function<Object, ?>) function),
                 countsUnfitAsNull);
@@ -163,7 +154,7 @@ public final class EntityTable<V> implements DeclaredTable {
                             + "; use that table to read it");
         }
         try {
-            return definition.values().decode(row.get(RECORD, Bytes.class));
+            return definition.decode(row.get(RECORD, Bytes.class));
         } catch (UnknownCommand unreadable) {
             throw new EntityException(
                     EntityException.Kind.UNSTORABLE,

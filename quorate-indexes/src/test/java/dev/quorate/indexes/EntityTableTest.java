@@ -15,18 +15,14 @@ import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
-import dev.quorate.tables.ValueType;
 import dev.quorate.tables.relation.Expr;
 import dev.quorate.tables.relation.JoinKind;
 import dev.quorate.tables.relation.Relation;
-import java.time.Clock;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -274,49 +270,6 @@ class EntityTableTest {
                 .isEqualTo(computed.columns());
         assertThatThrownBy(() -> Table.of("written", Column.foldedText("name")))
                 .hasMessageContaining("only an EntityTable");
-    }
-
-    private static boolean isLate(Order order) {
-        return order.placed().isBefore(Instant.now());
-    }
-
-    @Test
-    @SuppressWarnings({"JavaTimeDefaultTimeZone", "JavaUtilDate"}) // the mistakes of users
-    void aFunctionThatReadsItsSurroundingsIsRefused() {
-        Clock clock = Clock.systemUTC();
-        for (ColumnFunction<Order, Object> function :
-                List.<ColumnFunction<Order, Object>>of(
-                        EntityTableTest::isLate,
-                        order -> !isLate(order),
-                        order -> order.placed().isBefore(clock.instant()),
-                        order -> order.placed().toEpochMilli() < System.currentTimeMillis(),
-                        order -> order.placed().isBefore(new Date().toInstant()),
-                        order ->
-                                LocalDate.ofInstant(order.placed(), ZoneId.systemDefault())
-                                        .isLeapYear(),
-                        _ -> Math.random() < 0.5,
-                        new ColumnFunction<>() {
-                            private static final long serialVersionUID = 1L;
-
-                            @Override
-                            public Object apply(Order order) {
-                                return isLate(order);
-                            }
-                        })) {
-            assertThatThrownBy(() ->
-                            EntityTable.of(ORDER)
-                                    .computed(Column.of("late", ValueType.BOOLEAN), function))
-                    .hasMessageContaining("reads a clock");
-        }
-        assertThat(
-                        EntityTable.of(ORDER)
-                                .computed(
-                                        Column.integer("day"),
-                                        order ->
-                                                LocalDate.ofInstant(order.placed(), ZoneOffset.UTC))
-                                .table()
-                                .columns())
-                .isNotEmpty();
     }
 
     /// Rule X8.

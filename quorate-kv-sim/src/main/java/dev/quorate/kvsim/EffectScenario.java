@@ -9,6 +9,7 @@ import dev.quorate.kvsim.cluster.StoreMachine;
 import dev.quorate.kvsim.entities.DeletedType;
 import dev.quorate.kvsim.entities.GroupLists;
 import dev.quorate.kvsim.entities.LaneBursts;
+import dev.quorate.kvsim.entities.ProgramChanges;
 import dev.quorate.kvsim.entities.RandomEntity;
 import dev.quorate.kvsim.entities.RandomEntityClients;
 import dev.quorate.kvsim.entities.SimEntities;
@@ -40,7 +41,9 @@ public enum EffectScenario implements CountingScenario {
     EFFECTS_BURST,
 
     /// [DeletedType] instead: a retired type is deleted with all that belongs to it.
-    EFFECTS_DELETION;
+    EFFECTS_DELETION,
+    /// [ProgramChanges] instead: rollouts, rollbacks and a backfill (rules V1 to V7).
+    EFFECTS_PROGRAMS;
 
     @Override
     public String label() {
@@ -55,6 +58,7 @@ public enum EffectScenario implements CountingScenario {
             case EFFECTS_GROUP -> new GroupLists(cluster).play();
             case EFFECTS_BURST -> new LaneBursts(cluster).play();
             case EFFECTS_DELETION -> new DeletedType(cluster).play();
+            case EFFECTS_PROGRAMS -> new ProgramChanges(cluster).play();
         };
     }
 

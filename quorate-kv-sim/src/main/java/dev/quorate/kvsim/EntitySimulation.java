@@ -71,7 +71,8 @@ public final class EntitySimulation {
         void next(Client client);
 
         /// Checks the end of the run, when all operations have returned, all messages are
-        /// delivered, and all tasks have ended. Delayed ones have had ten seconds to become due.
+        /// delivered, and all tasks and backfills have ended. Delayed ones have had ten seconds to
+        /// become due.
         void check(Client client);
 
         /// The handlers of the tasks, which may use the model in the place of other systems. The
@@ -185,7 +186,8 @@ public final class EntitySimulation {
                                         return result;
                                     })
                             .withRetry(one.type(), shortened(one.handler().retryPolicy()))
-                            .withFairness(one.type(), one.handler()::fairnessKey);
+                            .withFairness(one.type(), one.handler()::fairnessKey)
+                            .alias(one.type(), one.name());
         }
         return all;
     }
@@ -211,6 +213,7 @@ public final class EntitySimulation {
             Model own = model.get();
             program.compareAfterEachBatch();
             program.isRehearsal = true;
+            program.keepSamples();
             program.tasks = scheduler -> unreliable(own.tasks(), program, scheduler);
             program.start(
                     StoreScenario.STORE_CALM
@@ -220,11 +223,13 @@ public final class EntitySimulation {
                     3);
             program.load(own::next);
             if (program.hasOldNodes()) {
+                program.awaitBackfills(); // the new program may require them
                 program.rollOut();
             } else {
                 cluster.storm(1);
             }
             program.settle();
+            program.awaitBackfills();
             program.awaitOutboxes();
             program.run(own::check);
         } finally {

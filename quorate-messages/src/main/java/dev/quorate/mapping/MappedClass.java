@@ -1,6 +1,7 @@
 package dev.quorate.mapping;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.quorate.message.Transient;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -81,8 +82,14 @@ public record MappedClass(
                 .anyMatch(one -> name.equalsIgnoreCase(one) || name.equalsIgnoreCase("is" + one));
     }
 
-    /// Whether the application has excluded a field on purpose. In a record, `@JsonIgnore` on a
-    /// helper such as `isPaid()` also makes Jackson drop the component `paid`, which is no purpose.
+    /// Whether a field need not return from the JSON.
+    public static boolean isTransient(Field field) {
+        return field.isAnnotationPresent(Transient.class);
+    }
+
+    /// Whether the application has kept a field out of the JSON on purpose. In a record,
+    /// `@JsonIgnore` on a helper such as `isPaid()` also makes Jackson drop the component `paid`,
+    /// which is no purpose.
     public boolean ignores(Field field) {
         String name = field.getName();
         Class<?> owner = field.getDeclaringClass();
@@ -95,7 +102,7 @@ public record MappedClass(
                                         && isGetterOf(one, name))) {
             return false;
         }
-        return isMarked(field) || names(ignoredFields, field);
+        return isMarked(field) || isTransient(field) || names(ignoredFields, field);
     }
 
     private static boolean isGetterOf(Method method, String field) {

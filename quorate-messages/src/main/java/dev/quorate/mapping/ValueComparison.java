@@ -59,7 +59,8 @@ public final class ValueComparison {
 
     /// @param isWritten whether the mapper writes it
     /// @param isCollection whether its declared type admits any collection
-    private record Part(Field field, boolean isWritten, boolean isCollection) {}
+    /// @param isIgnored whether an annotation keeps it out of the JSON
+    private record Part(Field field, boolean isWritten, boolean isIgnored, boolean isCollection) {}
 
     /// @param parts null if `equals` or `toString` must compare such objects
     /// @param trustsEquals whether a class with a format of its own may have fields that differ
@@ -73,7 +74,7 @@ public final class ValueComparison {
     /// The first difference; null if there is none.
     ///
     /// @param allowsUntyped whether a part that is declared as `Object` may change its class, and
-    ///   one that is marked `WRITE_ONLY` be left out, as in a reply
+    ///   one that is marked `WRITE_ONLY` or `@JsonIgnore` be left out, as in a reply
     public @Nullable Difference compare(
             @Nullable Object written, @Nullable Object read, boolean allowsUntyped) {
         return new Run(allowsUntyped).compare(written, read, /* isCollection= */ true);
@@ -98,12 +99,13 @@ public final class ValueComparison {
         List<Part> parts = new ArrayList<>();
         try {
             for (Field field : TypeGraph.fieldsOf(type)) {
-                if (!mapped.ignores(field)) {
+                if (!MappedClass.isTransient(field)) {
                     classes.open(field);
                     parts.add(
                             new Part(
                                     field,
                                     mapped.writes(field),
+                                    mapped.ignores(field),
                                     field.getGenericType()
                                             .getTypeName()
                                             .matches(
@@ -157,6 +159,20 @@ public final class ValueComparison {
         JsonProperty declared =
                 part.isWritten() ? null : part.field().getAnnotation(JsonProperty.class);
         return declared != null && declared.access() == JsonProperty.Access.WRITE_ONLY;
+    }
+
+    private static Difference notWritten(Part part) {
+        return part.isIgnored()
+                ? new Difference(
+                        "",
+                        "is ignored by an annotation, and would be lost",
+                        "to store it, remove @JsonIgnore and hide it in the class of your replies;"
+                                + " if it is a cache, make it transient, or @Transient in a record")
+                : new Difference(
+                        "",
+                        "is not written",
+                        "mark the field with @JsonProperty, remove @JsonIgnore from a getter of its"
+                                + " name, or make it transient");
     }
 
     private static Difference changed() {
@@ -281,7 +297,7 @@ public final class ValueComparison {
             }
             for (Part part : parts) {
                 Difference found =
-                        allowsUntyped && isWriteOnly(part)
+                        allowsUntyped && (part.isIgnored() || isWriteOnly(part))
                                 ? null
                                 : compare(
                                         valueOf(part.field(), written),
@@ -291,14 +307,7 @@ public final class ValueComparison {
                     if (paired != null) {
                         paired.remove(written);
                     }
-                    return (part.isWritten()
-                                    ? found
-                                    : new Difference(
-                                            "",
-                                            "is not written",
-                                            "mark the field with @JsonProperty, remove @JsonIgnore"
-                                                    + " from a getter of its name, or make it"
-                                                    + " transient"))
+                    return (part.isWritten() && !part.isIgnored() ? found : notWritten(part))
                             .in("." + part.field().getName());
                 }
             }
@@ -484,7 +493,11 @@ public final class ValueComparison {
             }
             int hash = 0;
             for (Part part : parts) {
-                hash = 31 * hash + hashOf(valueOf(part.field(), value), depth - 1);
+                hash =
+                        31 * hash
+                                + (part.isIgnored()
+                                        ? 0
+                                        : hashOf(valueOf(part.field(), value), depth - 1));
             }
             return hash;
         }

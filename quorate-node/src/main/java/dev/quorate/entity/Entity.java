@@ -1,5 +1,6 @@
 package dev.quorate.entity;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.Module;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +29,11 @@ import org.jspecify.annotations.Nullable;
 /// of which exactly one counts: it may use clocks and random numbers, but should not act on other
 /// systems. Values are stored as JSON; see [dev.quorate.node.Json] for the types. Methods throw an
 /// [EntityException] for other ones, and for a value or message that would return changed in any
-/// field. Fields that are `transient` or have `@JsonIgnore` do not count.
+/// field. Fields that are `transient` or [dev.quorate.message.Transient] do not count.
 ///
-/// Wrap a generic value such as `List<Order>` in a record. A `Set` or `Map` is stored sorted, so
-/// that all replicas have equal bytes; declare a `SequencedSet` or `SequencedMap` to keep your own
-/// order. For Kotlin's data classes, add `jackson-module-kotlin` and pass `kotlinModule()` to `of`.
+/// Wrap a generic value such as `List<Order>` in a record. A linked or sorted `Set` or `Map` keeps
+/// its order, and any other is stored sorted. For Kotlin's data classes, add
+/// `jackson-module-kotlin` and pass `kotlinModule()` to `of`.
 ///
 /// @param <S> the value of each entity
 public final class Entity<S> {
@@ -174,19 +176,92 @@ public final class Entity<S> {
     public Entity<S> retire(String name) {
         EntityType.Changes known = type.changes();
         return new Entity<>(
-                type.with(new EntityType.Changes(plus(known.retired(), name), known.allowed())));
+                type.with(
+                        new EntityType.Changes(
+                                plus(known.retired(), name),
+                                known.allowed(),
+                                known.backfills(),
+                                known.required())));
     }
 
-    /// Accepts a change that a node would refuse at its start, because you know that this program
-    /// reads all stored data correctly. The first program with this entry uses it up, so it may
-    /// stay in the code.
+    /// Accepts that this program reads the stored data at one path differently than its
+    /// predecessor, and writes it back so. Paths below it are still checked. Remove the call when
+    /// all nodes have run this program, and no stored value needs it.
     ///
-    /// @param path as in the refusal, such as `value.total`, or `value.total#2` for a further
-    ///   change
+    /// @param path as in the refusal, such as `value.total`
     public Entity<S> allowChange(String path) {
         EntityType.Changes known = type.changes();
         return new Entity<>(
-                type.with(new EntityType.Changes(known.retired(), plus(known.allowed(), path))));
+                type.with(
+                        new EntityType.Changes(
+                                known.retired(),
+                                plus(known.allowed(), EntityType.withoutNumber(path)),
+                                known.backfills(),
+                                known.required())));
+    }
+
+    /// Changes the stored entities of this type, in the background, once all nodes have this
+    /// backfill. Those of one type run in the order of their declaration.
+    ///
+    /// ```java
+    /// USER.backfill("split-name", user -> user.set(user.get().withParts()))
+    /// ```
+    ///
+    /// @param name recorded by the cluster, and never used for another backfill of the type
+    /// @param handler runs at least once on each entity, so it must be idempotent. It may miss
+    ///   entities that are created meanwhile, so the other handlers must write the new form. If it
+    ///   throws, that entity is unchanged, `health` reports it, and it is retried
+    public Entity<S> backfill(String name, Consumer<EntityHandle<S>> handler) {
+        return with(new Backfill.OfEntity(name, handle -> handler.accept(typed(handle))));
+    }
+
+    /// A [#backfill] on the stored JSON of each value, which this program need not be able to
+    /// decode.
+    ///
+    /// @param repair returns a valid value; it may change and return its argument
+    public Entity<S> backfillJson(String name, UnaryOperator<JsonNode> repair) {
+        return with(new Backfill.OfJson(name, "", repair));
+    }
+
+    /// A [#backfill] on the stored JSON of each element of a collection. All elements of an entity
+    /// count as one call.
+    public Entity<S> backfillJson(
+            String name, Sorted<?, ?> collection, UnaryOperator<JsonNode> repair) {
+        if (!type.collections().containsKey(collection.name())) {
+            throw new IllegalArgumentException(
+                    this
+                            + " has no collection "
+                            + collection.name()
+                            + ": declare it with Entity.with first");
+        }
+        return with(new Backfill.OfJson(name, collection.name(), repair));
+    }
+
+    private Entity<S> with(Backfill added) {
+        EntityType.Changes known = type.changes();
+        if (known.backfill(EntityType.requireName(added.name())) != null) {
+            throw new IllegalArgumentException(
+                    this + " has the backfill " + added.name() + " twice: rename one");
+        }
+        List<Backfill> all = Stream.concat(known.backfills().stream(), Stream.of(added)).toList();
+        return new Entity<>(
+                type.with(
+                        new EntityType.Changes(
+                                known.retired(), known.allowed(), all, known.required())));
+    }
+
+    /// States that this program relies on a [#backfill] of an earlier one. It does not start before
+    /// the end of that, unless the type was never written. Afterwards, a program starts only if it
+    /// has or requires that backfill.
+    public Entity<S> requires(String backfill) {
+        EntityType.Changes known = type.changes();
+        return new Entity<>(
+                type.with(
+                        new EntityType.Changes(
+                                known.retired(),
+                                known.allowed(),
+                                known.backfills(),
+                                plus(known.required(), EntityType.requireName(backfill)))));
     }
 
     private static Set<String> plus(Set<String> known, String added) {

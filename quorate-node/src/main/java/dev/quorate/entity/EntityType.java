@@ -2,11 +2,14 @@ package dev.quorate.entity;
 
 import dev.quorate.message.Message;
 import dev.quorate.node.json.JsonShapes;
+import dev.quorate.node.json.ReadBack;
 import dev.quorate.service.Service;
 import dev.quorate.types.Bytes;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -36,12 +39,64 @@ public record EntityType(
         Map<Class<?>, RefusalHandler<Object, Object>> refusals,
         Changes changes) {
 
-    /// Differences from earlier programs that the check of the shape accepts.
+    /// How a program differs from earlier ones.
     ///
     /// @param retired names of messages and collections
     /// @param allowed paths, such as `value.total`
-    public record Changes(Set<String> retired, Set<String> allowed) {
-        static final Changes NONE = new Changes(Set.of(), Set.of());
+    /// @param backfills in the order in which they run
+    /// @param required names of backfills
+    public record Changes(
+            Set<String> retired,
+            Set<String> allowed,
+            List<Backfill> backfills,
+            Set<String> required) {
+        static final Changes NONE = new Changes(Set.of(), Set.of(), List.of(), Set.of());
+
+        /// Null if the program has no such backfill.
+        public @Nullable Backfill backfill(String name) {
+            return backfills.stream()
+                    .filter(one -> one.name().equals(name))
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+
+    /// The path of a value or of an element, as refusals and `allowChange` name it.
+    ///
+    /// @param collection empty for the value
+    public static String pathOf(String collection) {
+        return collection.isEmpty() ? "value" : "collection " + collection + ".element";
+    }
+
+    /// The format of the value for an empty name, or of the elements of a collection.
+    public StoredType formatOf(String collection) {
+        return collection.isEmpty()
+                ? value
+                : Objects.requireNonNull(collections.get(collection)).values();
+    }
+
+    /// Decodes a stored value or element; see [StoredType#read].
+    ///
+    /// @param collection empty for the value
+    public ReadBack.Result read(String collection, Bytes stored) {
+        return formatOf(collection)
+                .read(stored, pathOf(collection), changes.allowed(), /* keepsUnknown= */ true);
+    }
+
+    /// Decodes a message; see [StoredType#read].
+    public Object read(Handler handler, Bytes message) {
+        return handler.messages()
+                .read(
+                        message,
+                        "message " + handler.name(),
+                        changes.allowed(),
+                        /* keepsUnknown= */ false)
+                .value();
+    }
+
+    /// The path in an argument of `allowChange`, which may end with a number such as `#2`.
+    static String withoutNumber(String path) {
+        return path.replaceFirst("#[0-9]+$", "");
     }
 
     /// The formats of a collection.

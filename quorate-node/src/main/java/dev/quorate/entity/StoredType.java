@@ -5,10 +5,12 @@ import dev.quorate.api.UnknownCommand;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.mapping.jackson2.Jackson2Mapping;
 import dev.quorate.node.json.NumberTooLarge;
+import dev.quorate.node.json.ReadBack;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The format of one part of an entity, with typed errors.
@@ -118,7 +120,22 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
                         + failure.getMessage().replaceFirst("(?s)^(.{300}).+", "$1…");
     }
 
-    /// Decodes a stored value or a logged message.
+    /// Decodes stored bytes, and checks that they would be written back whole (rule V2).
+    ///
+    /// @param path of the whole value, such as `value`
+    /// @param allowed the paths at which it may differ
+    /// @param keepsUnknown whether the caller can keep fields that the classes lack (rule V3)
+    /// @throws UnknownCommand if this program cannot, while another one may
+    public ReadBack.Result read(
+            Bytes stored, String path, Set<String> allowed, boolean keepsUnknown) {
+        try {
+            return ReadBack.decode(codec, stored, path, allowed, keepsUnknown);
+        } catch (RuntimeException failure) {
+            throw undecodable(failure);
+        }
+    }
+
+    /// Decodes a key, a reply, or what a replica replays.
     ///
     /// @throws UnknownCommand if this program cannot, while another one may (rule K4)
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"}) // as above
@@ -126,11 +143,15 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
         try {
             return (T) codec.decode(encoded);
         } catch (RuntimeException failure) {
-            UnknownCommand unknown =
-                    new UnknownCommand(
-                            "this program cannot decode " + what + ": " + failure.getMessage());
-            unknown.initCause(failure);
-            throw unknown;
+            throw undecodable(failure);
         }
+    }
+
+    private UnknownCommand undecodable(RuntimeException failure) {
+        UnknownCommand unknown =
+                new UnknownCommand(
+                        "this program cannot decode " + what + ": " + failure.getMessage());
+        unknown.initCause(failure);
+        return unknown;
     }
 }

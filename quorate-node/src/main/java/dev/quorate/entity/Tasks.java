@@ -25,17 +25,18 @@ public final class Tasks {
 
     private final Map<String, Definition> byName;
     private final Set<String> allowed;
+    private final Set<String> retired;
 
     /// One class of tasks.
     ///
+    /// @param name stored with each task: the simple name of the class, or its alias
     /// @hidden
     public record Definition(
-            Class<?> type, int concurrency, Duration timeout, TaskHandler<Object> handler) {
-        /// Stored with each task.
-        public String name() {
-            return type.getSimpleName();
-        }
-    }
+            String name,
+            Class<?> type,
+            int concurrency,
+            Duration timeout,
+            TaskHandler<Object> handler) {}
 
     private record Configured(
             TaskHandler<Object> code,
@@ -53,14 +54,15 @@ public final class Tasks {
         }
     }
 
-    private Tasks(Map<String, Definition> byName, Set<String> allowed) {
+    private Tasks(Map<String, Definition> byName, Set<String> allowed, Set<String> retired) {
+        this.retired = retired;
         this.allowed = allowed;
         this.byName = Collections.unmodifiableMap(byName);
     }
 
     /// No handlers yet.
     public static Tasks of() {
-        return new Tasks(Map.of(), Set.of());
+        return new Tasks(Map.of(), Set.of(), Set.of());
     }
 
     /// Handles a class of tasks, or a sealed interface. Its simple name is stored with each task.
@@ -87,6 +89,7 @@ public final class Tasks {
         }
         Definition added =
                 new Definition(
+                        type.getSimpleName(),
                         type,
                         concurrency,
                         timeout,
@@ -95,7 +98,8 @@ public final class Tasks {
                                 Objects.requireNonNull(
                                         handler.retryPolicy(), "a handler needs a retry policy"),
                                 input -> handler.fairnessKey(type.cast(input))));
-        return and(new Tasks(Map.of(EntityType.requireName(added.name()), added), Set.of()));
+        return and(
+                new Tasks(Map.of(EntityType.requireName(added.name()), added), Set.of(), Set.of()));
     }
 
     /// Sets when the tasks of a class run again after a failure, and how often. It follows the
@@ -118,19 +122,55 @@ public final class Tasks {
                                 old, old.retryPolicy(), input -> key.apply(type.cast(input))));
     }
 
+    /// Keeps the stored name of a task whose class was renamed. It follows the class's handler.
+    public Tasks alias(Class<?> type, String formerName) {
+        Definition old = definitionOf(type);
+        Definition renamed =
+                new Definition(
+                        EntityType.requireName(formerName),
+                        type,
+                        old.concurrency(),
+                        old.timeout(),
+                        old.handler());
+        return without(type).and(new Tasks(Map.of(formerName, renamed), Set.of(), Set.of()));
+    }
+
+    /// States that a class of tasks of an earlier program was removed on purpose.
+    public Tasks retire(String name) {
+        return and(new Tasks(Map.of(), Set.of(), Set.of(name)));
+    }
+
+    /// These handlers, except that of a class.
+    ///
+    /// @hidden
+    public Tasks without(Class<?> type) {
+        Map<String, Definition> all = new TreeMap<>(byName);
+        all.values().removeIf(one -> one.type().equals(type));
+        return new Tasks(all, allowed, retired);
+    }
+
+    private Definition definitionOf(Class<?> type) {
+        return byName.values().stream()
+                .filter(one -> one.type().equals(type))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "the task %s has no handler yet: call on(%1$s.class, handler) first"
+                                        .formatted(type.getSimpleName())));
+    }
+
     private Tasks configure(Class<?> type, UnaryOperator<TaskHandler<Object>> change) {
-        Definition old = byName.get(type.getSimpleName());
-        if (old == null || !old.type().equals(type)) {
-            throw new IllegalArgumentException(
-                    "the task %s has no handler yet: call on(%1$s.class, handler) first"
-                            .formatted(type.getSimpleName()));
-        }
+        Definition old = definitionOf(type);
         Map<String, Definition> all = new TreeMap<>(byName);
         all.put(
                 old.name(),
                 new Definition(
-                        type, old.concurrency(), old.timeout(), change.apply(old.handler())));
-        return new Tasks(all, allowed);
+                        old.name(),
+                        type,
+                        old.concurrency(),
+                        old.timeout(),
+                        change.apply(old.handler())));
+        return new Tasks(all, allowed, retired);
     }
 
     /// These handlers and further ones.
@@ -142,19 +182,27 @@ public final class Tasks {
                         "two classes of tasks have the name " + name + ": rename one");
             }
         });
-        return new Tasks(
-                all,
-                Stream.concat(allowed.stream(), further.allowed.stream())
-                        .collect(Collectors.toUnmodifiableSet()));
+        return new Tasks(all, union(allowed, further.allowed), union(retired, further.retired));
     }
 
-    /// Accepts a change of a task's class that the node would refuse, because no such task waits,
-    /// or you know that this program reads those that do correctly.
+    private static Set<String> union(Set<String> some, Set<String> others) {
+        return Stream.concat(some.stream(), others.stream())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /// Accepts that this program reads one path of the waiting tasks differently than its
+    /// predecessor.
     ///
-    /// @param path as in the refusal, such as `task Charge.price`. It admits one change; a later
-    ///   one of that path needs a new spelling, such as `task Charge.price#2`
+    /// @param path as in the refusal, such as `task Charge.price`
     public Tasks allowChange(String path) {
-        return and(new Tasks(Map.of(), Set.of(path)));
+        return and(new Tasks(Map.of(), Set.of(EntityType.withoutNumber(path)), Set.of()));
+    }
+
+    /// The names of [#retire].
+    ///
+    /// @hidden
+    public Set<String> retired() {
+        return retired;
     }
 
     /// The paths of [#allowChange].

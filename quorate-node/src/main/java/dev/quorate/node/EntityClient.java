@@ -8,6 +8,7 @@ import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.EntityType;
+import dev.quorate.entity.wire.BackfillReport;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.entity.wire.OutboxHost;
@@ -16,10 +17,12 @@ import dev.quorate.entity.wire.TableReport;
 import dev.quorate.entity.wire.TimerFailure;
 import dev.quorate.metadata.HostedServices;
 import dev.quorate.metadata.MetadataCodec;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityCall;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.Outcomes;
+import dev.quorate.node.call.ProgramRecord;
 import dev.quorate.node.call.ProgramShapes;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.query.ScanOperation;
@@ -160,8 +163,8 @@ public final class EntityClient {
         for (int round = 1; others > 0 && round < ROUNDS_MAX; round++) {
             others = deleteOthers(type);
         }
-        if (entities + others == 0 && ProgramShapes.isStored(zero.view(), type)) {
-            Bytes entry = MetadataCodec.encode(ProgramShapes.removal(type));
+        if (entities + others == 0 && ProgramShapes.stored(zero.view(), type) != null) {
+            Bytes entry = MetadataCodec.encode(ProgramShapes.removal(zero.view(), type));
             var _ =
                     Outcomes.applied(
                             await(
@@ -216,6 +219,12 @@ public final class EntityClient {
 
     private Queries queries() {
         return Objects.requireNonNull(cluster.queries());
+    }
+
+    /// The backfills that have begun, or that a node has.
+    public List<BackfillReport> backfills() {
+        MetadataView view = zero.view();
+        return ProgramRecord.in(view).report(ProgramRecord.membersIn(view));
     }
 
     /// The sizes in the replicas of this node, by type.

@@ -15,6 +15,7 @@ import dev.quorate.metadata.rules.RestoreRules;
 import dev.quorate.node.WholeState.Failed;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
+import dev.quorate.node.call.ProgramRecord;
 import dev.quorate.node.call.ProgramShapes;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.runtime.RequestGateway;
@@ -24,6 +25,7 @@ import dev.quorate.types.VShardId;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -53,6 +55,7 @@ public final class StateRestore {
     private final WholeState state;
     private final List<VShardId> vshards;
     private final @Nullable EntityHost entities;
+    private @Nullable ProgramShapes program;
     private final ClientNode.Versions versions;
 
     StateRestore(
@@ -75,9 +78,35 @@ public final class StateRestore {
     /// @throws WholeState.Failed if it cannot
     /// @hidden
     public void requireReadable(Map<String, Bytes> shapes) {
-        String refusal = entities == null ? "" : ProgramShapes.refusal(entities, shapes);
+        String refusal = entities == null ? "" : program().refusalOfBackup(shapes);
         if (!refusal.isEmpty()) {
             throw new WholeState.Failed(refusal);
+        }
+    }
+
+    private synchronized ProgramShapes program() {
+        if (program == null) {
+            program = new ProgramShapes(Objects.requireNonNull(entities));
+        }
+        return program;
+    }
+
+    /// Takes the record of backfills and retired fields from a backup, while a restore keeps
+    /// backfills from running (rule V7).
+    ///
+    /// @throws WholeState.Failed if group 0 does not store it
+    /// @hidden
+    public void adopt(Map<String, Bytes> shapes) {
+        if (entities == null) {
+            return;
+        }
+        entities.types().keySet().stream()
+                .filter(shapes::containsKey)
+                .forEach(type -> versions.activate(type, 1));
+        MetadataView view = zero.view();
+        ProgramRecord next = program().restoring(view, shapes);
+        if (!next.equals(ProgramRecord.in(view))) {
+            var _ = commit(next.entryAfter(view));
         }
     }
 

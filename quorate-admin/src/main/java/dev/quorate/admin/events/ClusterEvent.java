@@ -31,7 +31,7 @@ public record ClusterEvent(
     private static final Pattern QUOTING =
             Pattern.compile(
                     "(outbox-failing|outbox-delayed|timers-failing|handler-hung|application-failed"
-                            + "|values-unfit|index-failed) ");
+                            + "|values-unfit|values-unreadable|backfill-failing|index-failed) ");
 
     /// Nodes notice the same change within this time.
     private static final Duration SAME = Duration.ofSeconds(15);

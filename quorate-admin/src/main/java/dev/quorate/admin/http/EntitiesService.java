@@ -2,6 +2,7 @@ package dev.quorate.admin.http;
 
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.LogTime;
+import dev.quorate.entity.wire.BackfillReport;
 import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
@@ -21,7 +22,13 @@ public final class EntitiesService implements HttpService {
     /// The stored entities of the cluster.
     ///
     /// @param unknown why the sizes are missing; otherwise empty
-    public record EntitiesDocument(List<ListedType> types, String unknown) {}
+    public record EntitiesDocument(
+            List<ListedType> types, String unknown, List<BackfillReport> backfills) {
+        /// A node of 0.4.0 lists no backfills.
+        public EntitiesDocument {
+            backfills = Objects.requireNonNullElse(backfills, List.of());
+        }
+    }
 
     /// The entities of one type.
     ///
@@ -81,9 +88,11 @@ public final class EntitiesService implements HttpService {
                                             one.getValue().count(),
                                             one.getValue().bytes()))
                             .toList(),
-                    "");
+                    "",
+                    node.entityClient().backfills());
         } catch (RejectedException failure) {
-            return new EntitiesDocument(List.of(), failure.outcome().sentence());
+            return new EntitiesDocument(
+                    List.of(), failure.outcome().sentence(), node.entityClient().backfills());
         }
     }
 

@@ -7,6 +7,7 @@ import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminRequests;
 import dev.quorate.admin.http.EntitiesService;
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.entity.wire.BackfillReport;
 import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Prints an application's entity as JSON, with its value, timer and collections;"
                         + " this needs the role admin. Without arguments, lists the sizes of all"
-                        + " types.")
+                        + " types, and the progress of backfills.")
 public final class EntityCommand implements Callable<Integer> {
     private static final JsonMapper EXACT =
             JsonMapper.builder()
@@ -149,18 +150,41 @@ public final class EntityCommand implements Callable<Integer> {
         if (!all.unknown().isEmpty()) {
             throw new CommandFailure("The sizes are not known: " + all.unknown() + ".");
         }
+        String sizes =
+                all.types().stream()
+                        .map(one ->
+                                one.type()
+                                        + ": "
+                                        + one.count()
+                                        + " stored, "
+                                        + one.bytes()
+                                        + " bytes\n")
+                        .collect(Collectors.joining());
         options.print(
                 all,
-                all.types().isEmpty()
-                        ? "This cluster stores no entities.\n"
-                        : all.types().stream()
-                                .map(one ->
-                                        one.type()
-                                                + ": "
-                                                + one.count()
-                                                + " stored, "
-                                                + one.bytes()
-                                                + " bytes\n")
+                (sizes.isEmpty() ? "This cluster stores no entities.\n" : sizes)
+                        + all.backfills().stream()
+                                .map(EntityCommand::lineOf)
                                 .collect(Collectors.joining()));
+    }
+
+    private static String lineOf(BackfillReport backfill) {
+        String progress =
+                switch (backfill.state()) {
+                    case "running" -> ", " + backfill.percent() + " %";
+                    case "failing" ->
+                            ", %d %%; `quorate health` names one of its %d failures"
+                                    .formatted(backfill.percent(), backfill.failed());
+                    default -> "";
+                };
+        return "backfill %s of %s: %s%s%s\n"
+                .formatted(
+                        backfill.name(),
+                        backfill.type(),
+                        backfill.state(),
+                        progress,
+                        backfill.lacking().isEmpty()
+                                ? ""
+                                : "; the nodes " + backfill.lacking() + " lack it");
     }
 }

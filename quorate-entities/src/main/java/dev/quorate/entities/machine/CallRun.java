@@ -55,6 +55,12 @@ record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long micros) {
                 });
     }
 
+    /// Runs a backfill.
+    Ending fill(EntityRequest.Fill request) {
+        return run(
+                () -> "the backfill " + request.backfill(), () -> writes().fill(request, micros));
+    }
+
     /// Runs the body of a transaction.
     Ending transact(Function<EntityHost.Copy, @Nullable Bytes> body) {
         Bytes result = new GroupCopy(handlers, notes, draft).run(body);

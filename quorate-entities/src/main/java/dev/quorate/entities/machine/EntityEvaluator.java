@@ -354,12 +354,16 @@ final class EntityEvaluator implements EffectEvaluator {
 
     private static boolean runsHandler(EntityRequest request) {
         return request instanceof EntityRequest.Call
+                || request instanceof EntityRequest.Fill
                 || (request instanceof EntityRequest.Outbox outbox && outbox.runsHandler());
     }
 
     private String whatOf(EntityRequest request) {
         if (request instanceof EntityRequest.Call call) {
             return handlers.whatOf(call);
+        }
+        if (request instanceof EntityRequest.Fill fill) {
+            return "the backfill " + fill.backfill() + " of entity " + fill.type();
         }
         return runsHandler(request)
                 ? "the end of a task of entity " + request.type()
@@ -436,6 +440,9 @@ final class EntityEvaluator implements EffectEvaluator {
     private CallRun.Ending execute(Started started, CallRun run) {
         if (!(started.work() instanceof Message message)) {
             return run.fire(started.name());
+        }
+        if (message.request() instanceof EntityRequest.Fill fill) {
+            return run.fill(fill);
         }
         if (message.request() instanceof EntityRequest.Outbox change) {
             return run.change(change);

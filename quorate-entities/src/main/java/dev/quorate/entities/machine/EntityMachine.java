@@ -34,10 +34,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The state machine of one group's entities, and perhaps of Redis keys beside them.
 public final class EntityMachine extends RowMachine
         implements Viewable<FrozenEntities>, EffectEvaluator.Source, LastWrites.Source {
+    private static final Logger LOG = LoggerFactory.getLogger(EntityMachine.class);
+
+    /// While entries are being applied, samples are taken no more often than this.
+    private static final long SAMPLES_MICROS = 10_000_000;
+
     private final AtomicReference<UserCode> code;
     private final Handlers handlers;
     private final DetachedCalls detached;
@@ -47,6 +54,9 @@ public final class EntityMachine extends RowMachine
     private volatile List<EntityName> fullOutboxes = List.of();
     private @Nullable GroupTables tables;
     private @Nullable KeyMarks marks;
+    private @Nullable Runnable sampling;
+    private long sampledIndex;
+    private long sampledMicros;
     private int share = 1;
 
     /// @param partBytes see [RowEffect#PART_BYTES]
@@ -121,6 +131,28 @@ public final class EntityMachine extends RowMachine
             keys().observe(tables);
             tables.restored();
         }
+        takeSamples();
+    }
+
+    /// Passes samples to the node: now, after flushes, and when it closes (rule V4).
+    void sampleFor(GroupId group, Samples samples) {
+        sampling =
+                () ->
+                        samples.take(
+                                group,
+                                keys().entities().source(),
+                                keys().rows(),
+                                keys().entities().sizes());
+        takeSamples();
+    }
+
+    /// Takes them at once, for a test.
+    public void takeSamples() {
+        if (sampling != null) {
+            sampledIndex = keys().status().index();
+            sampledMicros = keys().status().stampMicros();
+            sampling.run();
+        }
     }
 
     /// Opens the tables of a node's replica, before its first entry.
@@ -148,6 +180,11 @@ public final class EntityMachine extends RowMachine
                                     @Override
                                     public FrozenRows freeze() {
                                         return frozenRows();
+                                    }
+
+                                    @Override
+                                    public void suspect(EntityName entity) {
+                                        node.check().suspect(entity);
                                     }
 
                                     @Override
@@ -184,6 +221,12 @@ public final class EntityMachine extends RowMachine
             // rows on the heap lose their marks in any restart
             tables.durable(isPersistent() ? index : Long.MAX_VALUE);
         }
+        if (sampling != null
+                && keys().status().index() > sampledIndex
+                && (index == keys().status().index()
+                        || keys().status().stampMicros() - sampledMicros >= SAMPLES_MICROS)) {
+            takeSamples();
+        }
         return index;
     }
 
@@ -205,6 +248,10 @@ public final class EntityMachine extends RowMachine
         if (tables != null) {
             tables.share(groups);
         }
+    }
+
+    Handlers handlers() {
+        return handlers;
     }
 
     Keyspace keyspace() {
@@ -311,6 +358,7 @@ public final class EntityMachine extends RowMachine
 
     @Override
     public void destroy() {
+        sampling = null;
         evaluator.calls.close();
         keys().entities().outbox().abandon();
         if (tables != null) {
@@ -321,6 +369,12 @@ public final class EntityMachine extends RowMachine
 
     @Override
     public void close() {
+        try {
+            takeSamples();
+        } catch (RuntimeException failure) {
+            LOG.debug("Samples of {} are not renewed: {}", this, failure.toString());
+        }
+        sampling = null;
         onClose.accept(this);
         evaluator.calls.close();
         keys().entities().outbox().abandon();

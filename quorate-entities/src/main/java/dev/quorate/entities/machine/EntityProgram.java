@@ -47,6 +47,7 @@ final class EntityProgram implements RowProgram {
         EntityRequest request = EntityRequest.decode(command.command());
         if (request instanceof EntityRequest.Delete
                 || request instanceof EntityRequest.Outbox
+                || request instanceof EntityRequest.Fill
                 || request instanceof EntityRequest.Transact) {
             return EffectCommands.STALE;
         }
@@ -78,7 +79,10 @@ final class EntityProgram implements RowProgram {
                             .next(Bytes.utf8(follow.key()), follow.request(), keys.status().index())
                             .encode();
             case EntityRequest.Locate _ -> Bytes.EMPTY;
-            case EntityRequest.Delete _, EntityRequest.Outbox _, EntityRequest.Transact _ ->
+            case EntityRequest.Delete _,
+                    EntityRequest.Outbox _,
+                    EntityRequest.Fill _,
+                    EntityRequest.Transact _ ->
                     throw new IllegalArgumentException("a change is no query");
         };
     }

@@ -34,32 +34,37 @@ final class EntityQueries {
 
     /// See [EntityHost#scan].
     static final ScanOperation<FrozenEntities, Bytes, Map.Entry<String, Bytes>> EACH =
-            new Each("quorate.entities.each", FrozenEntities.class, Formats.BYTES, ROWS);
+            new Scan<>("quorate.entities.each", Formats.BYTES, FrozenEntities::askEach);
 
     /// See [EntityHost#keys].
     static final ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> KEYS =
-            new Heads("quorate.entities.keys", type -> type, (_, _, _) -> Bytes.EMPTY);
+            heads("quorate.entities.keys", type -> type, (_, _, _) -> Bytes.EMPTY);
 
     /// See [EntityHost#failedTimers].
     static final ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> FAILED_TIMERS =
-            new Heads(
+            heads(
                     "quorate.entities.failed-timers",
                     EntityName::failedTimersOf,
                     (_, head, _) -> Objects.requireNonNull(head.value()));
 
     /// See [EntityHost#keptResults].
     static final ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> KEPT_RESULTS =
-            new Heads(
+            heads(
                     "quorate.entities.kept-results",
                     EntityName::resultsOf,
                     (name, _, _) -> Bytes.utf8(name.rest()));
 
     /// Lists the rows of a type in outboxes, each as an encoded [OutboxItem].
     static final ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> OUTBOX =
-            new Heads(
+            heads(
                     "quorate.entities.outbox",
                     type -> type,
                     (name, _, heads) -> OutboxLayout.describe(name, heads).orElseThrow().encode());
+
+    /// Lists the values of a stored type that the replica's program cannot read, each with its key
+    /// and cause in UTF-8.
+    static final ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> UNREADABLE =
+            new Scan<>("quorate.entities.unreadable", Formats.TEXT, FrozenEntities::unreadable);
 
     /// The oldest failing items of each group, encoded; the request is ignored.
     static final GatherOperation<FrozenEntities, Long, List<Bytes>> OLDEST_FAILURES =
@@ -91,31 +96,16 @@ final class EntityQueries {
                                     : new TreeMap<>(),
                     (_, left, right) -> sum(left, right));
 
-    private record Each(
-            String name,
-            Class<FrozenEntities> viewType,
-            Codec<Bytes> requests,
-            Codec<Map.Entry<String, Bytes>> results)
-            implements ScanOperation<FrozenEntities, Bytes, Map.Entry<String, Bytes>> {
-        @Override
-        public Iterator<Map.Entry<String, Bytes>> run(
-                FrozenEntities view, VShardSet vshards, Bytes request, Budget budget) {
-            return view.askEach(request, vshards, budget);
-        }
+    private interface Rows<Q> {
+        Iterator<Map.Entry<String, Bytes>> of(
+                FrozenEntities view, Q request, VShardSet vshards, Budget budget);
     }
 
-    /// @param storedType gives the type of the listed heads from that in the request
-    private record Heads(
-            String name, UnaryOperator<String> storedType, FrozenEntities.Listing valueOf)
-            implements ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> {
+    private record Scan<Q>(String name, Codec<Q> requests, Rows<Q> rows)
+            implements ScanOperation<FrozenEntities, Q, Map.Entry<String, Bytes>> {
         @Override
         public Class<FrozenEntities> viewType() {
             return FrozenEntities.class;
-        }
-
-        @Override
-        public Codec<String> requests() {
-            return Formats.TEXT;
         }
 
         @Override
@@ -125,9 +115,19 @@ final class EntityQueries {
 
         @Override
         public Iterator<Map.Entry<String, Bytes>> run(
-                FrozenEntities view, VShardSet vshards, String type, Budget budget) {
-            return view.list(storedType.apply(type), valueOf, vshards, budget);
+                FrozenEntities view, VShardSet vshards, Q request, Budget budget) {
+            return rows.of(view, request, vshards, budget);
         }
+    }
+
+    /// @param storedType gives the type of the listed heads from that in the request
+    private static Scan<String> heads(
+            String name, UnaryOperator<String> storedType, FrozenEntities.Listing valueOf) {
+        return new Scan<>(
+                name,
+                Formats.TEXT,
+                (view, type, vshards, budget) ->
+                        view.list(storedType.apply(type), valueOf, vshards, budget));
     }
 
     private record ProcessId(

@@ -3,6 +3,7 @@ package dev.quorate.entities.machine;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.entities.machine.Handlers.Place;
+import dev.quorate.entity.Backfill;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityException.Kind;
 import dev.quorate.entity.EntityHandle;
@@ -151,6 +152,25 @@ final class EntityWrites {
                 handle -> handlers.execute(what, handler, handle, place),
                 _ -> EventContent.fired(name.type(), micros),
                 micros);
+    }
+
+    /// Executes a backfill, if the entity exists.
+    ///
+    /// @throws UnknownCommand if this program lacks it
+    EntityResult fill(EntityRequest.Fill request, long micros) {
+        Backfill backfill = handlers.type(request.type()).changes().backfill(request.backfill());
+        if (backfill == null) {
+            throw new UnknownCommand("this node lacks the backfill " + request.backfill());
+        }
+        EntityName name = EntityName.of(request.type(), request.key());
+        return store.head(name).isAbsent()
+                ? new EntityResult.Value(Bytes.EMPTY)
+                : execute(
+                        name,
+                        1,
+                        handle -> handlers.fill(backfill, handle, place),
+                        _ -> EventContent.fired(name.type(), micros),
+                        micros);
     }
 
     /// @param version of the type, for which the sender has waited

@@ -13,6 +13,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +120,32 @@ public class FrozenEntities implements MaskedReader, AutoCloseable {
                                     name.key(),
                                     valueOf.of(
                                             name, EntityHead.decode(head.getValue()), this::head)));
+                },
+                mask,
+                budget);
+    }
+
+    /// Lists the values of a stored type that this program cannot read, each with the sentence.
+    Iterator<Map.Entry<String, Bytes>> unreadable(String type, VShardSet mask, Budget budget) {
+        return new Results(
+                type,
+                heads -> {
+                    Map.Entry<Bytes, Bytes> head = heads.remove();
+                    EntityName name = Rows.entityOf(head.getKey());
+                    List<Map.Entry<String, Bytes>> found = new ArrayList<>();
+                    StoredValue.visit(
+                            name,
+                            EntityHead.decode(head.getValue()),
+                            frozen.view(),
+                            frozen.rows(),
+                            value -> {
+                                budget.check();
+                                String failure = value.failureIn(handlers);
+                                // one element stands for its collection
+                                return failure.isEmpty()
+                                        || !found.add(Map.entry(name.key(), Bytes.utf8(failure)));
+                            });
+                    return found;
                 },
                 mask,
                 budget);

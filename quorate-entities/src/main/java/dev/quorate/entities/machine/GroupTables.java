@@ -1,6 +1,7 @@
 package dev.quorate.entities.machine;
 
 import dev.quorate.api.StateScan;
+import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.KeyMarks;
 import dev.quorate.kv.keyspace.RowObserver;
 import dev.quorate.kv.machine.FrozenRows;
@@ -16,6 +17,9 @@ public interface GroupTables extends RowObserver {
         KeyMarks mark(Set<String> types);
 
         FrozenRows freeze();
+
+        /// A query could not read an entity. Any thread.
+        void suspect(EntityName entity);
 
         /// The number of stored entities of a type. Any thread.
         long count(String type);

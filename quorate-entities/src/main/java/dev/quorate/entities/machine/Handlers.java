@@ -3,6 +3,7 @@ package dev.quorate.entities.machine;
 import dev.quorate.api.NotYet;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.boundary.UserCode;
+import dev.quorate.entity.Backfill;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityException.Kind;
 import dev.quorate.entity.EntityHandle;
@@ -40,6 +41,7 @@ record Handlers(
         Supplier<HandlerContext> context,
         TaskCatalog tasks,
         TableHost tables,
+        BackgroundCheck check,
         AtomicReference<String> earlySender) {
     private static final int KEY_LENGTH_MAX = 100;
     private static final int DETAIL_LENGTH_MAX = 1_000;
@@ -99,7 +101,7 @@ record Handlers(
     Object decode(EntityName owner, OutboxEntry entry) {
         return entry.isTask()
                 ? tasks.decode(types.get(owner.type()), entry)
-                : of(entry.call()).messages().decode(entry.payload());
+                : type(entry.target()).read(of(entry.call()), entry.payload());
     }
 
     /// Opens an entity for a read.
@@ -136,7 +138,10 @@ record Handlers(
                             + " is a read in one program and a write in another");
         }
         String what = handler.messages().what();
-        Object message = place.formatOf(handler.messages()).decode(call.payload());
+        Object message =
+                place == Place.LOG
+                        ? handler.messages().inLog().decode(call.payload())
+                        : handle.type.read(handler, call.payload());
         EntityResult result;
         try {
             result =
@@ -148,6 +153,7 @@ record Handlers(
                                     place.formatOf(handler.replies())
                                             .encodeReply(handler.code().apply(handle, message)));
         } catch (UnknownCommand unreadable) {
+            check.suspect(handle.name);
             if (place == Place.REPLICA) {
                 report("Exception in " + what, handle.name, unreadable(unreadable));
             }
@@ -202,12 +208,30 @@ record Handlers(
         return result;
     }
 
+    /// Executes a backfill.
+    EntityResult fill(Backfill backfill, WriteHandle handle, Place place) {
+        Consumer<EntityHandle<Object>> handler =
+                switch (backfill) {
+                    case Backfill.OfEntity own -> own.handler();
+                    case Backfill.OfJson json -> _ -> handle.repair(json);
+                };
+        try {
+            return execute(
+                    "the backfill " + backfill.name() + " of " + handle.type,
+                    handler,
+                    handle,
+                    place);
+        } catch (UnknownCommand unreadable) {
+            return new EntityResult.Failed(unreadable(unreadable));
+        }
+    }
+
     /// The failure of a call whose entity this program cannot read (rule E10).
     static EntityException unreadable(UnknownCommand cause) {
         return new EntityException(
                 Kind.UNSTORABLE,
-                "run a program that can read this entity, or remove it with `quorate entity"
-                        + " --delete`: "
+                "run a program that can read this entity, repair it with backfillJson, or remove it"
+                        + " with `quorate entity --delete`: "
                         + shortened(String.valueOf(cause.getMessage())),
                 cause);
     }

@@ -48,6 +48,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     private volatile int partBytes = RowEffect.PART_BYTES;
     private volatile @Nullable NodeOutbox outbox;
     private volatile @Nullable Path indexes;
+    private volatile @Nullable Samples samples;
     private @Nullable RowStorage own;
     private boolean isClosed;
 
@@ -87,6 +89,45 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     public void keepIndexesIn(Path directory) {
         indexes = directory;
         node.tables().keepIndexesIn(directory);
+    }
+
+    /// Takes samples, and reads all values in the background; before the first machine opens.
+    public void keepSamplesIn(SampleStore kept) {
+        samples = new Samples(kept, node.reportingTo(() -> UserCode.UNREPORTED));
+    }
+
+    /// Whether [#keepSamplesIn] was called.
+    public boolean hasSamples() {
+        return samples != null;
+    }
+
+    @Override
+    public boolean hasAllSamples() {
+        Samples taken = samples;
+        return taken == null || taken.areComplete();
+    }
+
+    @Override
+    public List<String> differencesInSamples(boolean hasRun) {
+        Samples taken = samples;
+        return taken == null ? List.of() : taken.differences(hasRun);
+    }
+
+    /// Stores how this program reads the samples, if it is accepted.
+    public void saveSamples() {
+        Samples taken = samples;
+        if (taken != null && context.isAccepted()) {
+            taken.save();
+        }
+    }
+
+    private void forgetSamples(Predicate<GroupId> isGone) {
+        Optional.ofNullable(samples).ifPresent(taken -> taken.forget(isGone));
+    }
+
+    /// Registers tasks outside a cluster, for a test.
+    public void register(Tasks tasks) {
+        node.tasks().register(tasks);
     }
 
     public TableHost tables() {
@@ -140,7 +181,8 @@ public final class HostedEntities implements EntityHost, QueryProvider {
                 timers,
                 outboxReport(sizes),
                 node.tables().report(),
-                Objects.requireNonNull(node.earlySender().get()));
+                Objects.requireNonNull(node.earlySender().get()),
+                node.check().report());
     }
 
     private OutboxReport outboxReport(SortedMap<String, EntitySize> sizes) {
@@ -192,6 +234,18 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         outbox = started;
         node.bodies().start(cluster);
         node.dispatcher().set(started::take);
+        if (types.values().stream().anyMatch(type -> !type.changes().backfills().isEmpty())) {
+            Rounds.repeat(port, new BackfillRunner(port)::round);
+        }
+        if (hasSamples()) {
+            BackgroundCheck.Run check = node.check().new Run(port, this::sizes);
+            Rounds.repeat(
+                    port,
+                    () -> {
+                        saveSamples();
+                        return check.round();
+                    });
+        }
         return new OutboxOperations(port, started);
     }
 
@@ -244,6 +298,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     public EntityMachine replica(RowMachine.Setup setup) {
         EntityMachine machine = machine(setup);
         machine.openTables(setup.group(), node);
+        Optional.ofNullable(samples).ifPresent(taken -> machine.sampleFor(setup.group(), taken));
         return machine;
     }
 
@@ -277,7 +332,11 @@ public final class HostedEntities implements EntityHost, QueryProvider {
 
     private boolean isWrite(EntityRequest request) {
         return switch (request) {
-            case EntityRequest.Delete _, EntityRequest.Transact _, EntityRequest.Outbox _ -> true;
+            case EntityRequest.Delete _,
+                    EntityRequest.Transact _,
+                    EntityRequest.Outbox _,
+                    EntityRequest.Fill _ ->
+                    true;
             case EntityRequest.Call call ->
                     node.reportingTo(() -> UserCode.UNREPORTED).of(call).isWrite();
             default -> false;
@@ -301,6 +360,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
                                 EntityQueries.FAILED_TIMERS,
                                 EntityQueries.KEPT_RESULTS,
                                 EntityQueries.OUTBOX,
+                                EntityQueries.UNREADABLE,
                                 EntityQueries.OLDEST_FAILURES,
                                 EntityQueries.TYPES,
                                 EntityQueries.process(node)));
@@ -344,6 +404,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     public void discard(GroupId group) {
         storage().discard(group);
         node.tables().discard(group);
+        forgetSamples(group::equals);
     }
 
     @Override
@@ -365,6 +426,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     public void keepOnly(List<GroupId> hosted) {
         storage().keepOnly(hosted);
         node.tables().keepOnly(hosted);
+        forgetSamples(group -> !hosted.contains(group));
         Path unused = indexes;
         if (unused != null && !node.tables().hasIndexes()) {
             IndexDirectories.remove(unused);
@@ -417,6 +479,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     @Override
     public synchronized void close() {
         Optional.ofNullable(outbox).ifPresent(NodeOutbox::close);
+        saveSamples();
         node.tables().close();
         if (!isClosed && own != null) {
             own.close();

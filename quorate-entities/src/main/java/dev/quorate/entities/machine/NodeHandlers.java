@@ -26,6 +26,7 @@ record NodeHandlers(
         TimerNotes timers,
         TaskCatalog tasks,
         TableHost tables,
+        BackgroundCheck check,
         DeliveryThrottle throttle,
         LeaderBodies bodies,
         AtomicReference<String> earlySender,
@@ -40,6 +41,7 @@ record NodeHandlers(
                 new TimerNotes(),
                 new TaskCatalog(),
                 tables,
+                new BackgroundCheck(),
                 new DeliveryThrottle(),
                 new LeaderBodies(),
                 new AtomicReference<>(""),
@@ -49,6 +51,6 @@ record NodeHandlers(
 
     /// @param code receives their failures
     Handlers reportingTo(Supplier<UserCode> code) {
-        return new Handlers(types, code, context, tasks, tables, earlySender);
+        return new Handlers(types, code, context, tasks, tables, check, earlySender);
     }
 }

@@ -81,8 +81,14 @@ final class OutboxOperations implements OutboxHost {
 
     @Override
     public void register(Tasks registered) {
-        port.handlers.context().get().checkTasks(registered);
-        port.handlers.tasks().register(registered);
+        registered
+                .byName()
+                .values()
+                .forEach(one -> TaskCatalog.requireStorable(one, port.handlers.types().values()));
+        port.handlers
+                .context()
+                .get()
+                .register(registered, () -> port.handlers.tasks().register(registered));
     }
 
     @Override

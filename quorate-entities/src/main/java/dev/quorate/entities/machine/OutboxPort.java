@@ -60,10 +60,14 @@ final class OutboxPort {
 
     /// Sends a request once.
     CompletableFuture<Outcome> submit(EntityRequest.Outbox request) {
+        return submit(request, EntityRequest.Caller.UNNAMED);
+    }
+
+    CompletableFuture<Outcome> submit(EntityRequest request, EntityRequest.Caller caller) {
         return cluster.shards()
                 .submit(
                         KeySlot.vshardOfSlot(request.slot()),
-                        request.encode(),
+                        request.encode(caller),
                         Shards.DEFAULT_DEADLINE,
                         Reach.FORWARD);
     }

@@ -105,7 +105,6 @@ final class OutboxWrites {
     }
 
     private void store(EntityName item, OutboxEntry task, OutboxEntry result, long micros) {
-        handlers.context().get().waits(result.target(), result.name());
         rows.storeResult(item, task, result, micros);
     }
 
@@ -150,7 +149,6 @@ final class OutboxWrites {
 
     private EntityResult run(EntityName owner, OutboxEntry message, long micros) {
         // a restore or an earlier release may have stored it
-        handlers.context().get().waits(message.target(), message.name());
         if (message.isResult() && rows.isOrphan(owner, message)) {
             return keepAside(owner, message, ORPHAN + "this result of its task", micros);
         }

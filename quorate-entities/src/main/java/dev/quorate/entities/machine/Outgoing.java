@@ -3,12 +3,15 @@ package dev.quorate.entities.machine;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.LogTime;
+import dev.quorate.entity.StoredType;
+import dev.quorate.entity.Tasks;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.message.Write;
 import dev.quorate.node.call.EntityCall;
 import dev.quorate.node.call.HandlerContext;
+import dev.quorate.node.json.KeptFields;
 import dev.quorate.types.Bytes;
 import java.time.Instant;
 import java.util.Collection;
@@ -27,6 +30,9 @@ import java.util.function.Predicate;
 final class Outgoing {
     /// The time of an item without a delay.
     static final long AT_ONCE = 0;
+
+    /// What the call has read and its program does not know (rule V3).
+    final KeptFields kept = new KeptFields();
 
     private final Handlers handlers;
     private final Handlers.Place place;
@@ -78,9 +84,14 @@ final class Outgoing {
         return deletions;
     }
 
-    /// Why the call must be retried later; empty if its items can be stored.
+    /// Why the call must be retried later; empty if its rows and items can be stored.
     String obstacle() {
-        return obstacle;
+        return obstacle.isEmpty() ? kept.whyLost() : obstacle;
+    }
+
+    /// See [HandlerContext#keepsRetiredFields].
+    boolean keepsRetiredFields(EntityType type) {
+        return handlers.context().get().keepsRetiredFields(type.name());
     }
 
     void deleted() {
@@ -113,7 +124,7 @@ final class Outgoing {
         if (targets.add(EntityName.of(type, key)) && targets.size() > EntityLimits.TARGETS) {
             throw guard.tooMuch("sends to more than " + EntityLimits.TARGETS + " entities");
         }
-        handlers.context().get().waits(type, call.message());
+        kept.send(handlers.of(call).messages().codec(), message);
         String id;
         do {
             // a timer and the write behind it may have the same log time
@@ -133,17 +144,19 @@ final class Outgoing {
         requireFeature(guard);
         HandlerContext node = handlers.context().get();
         String id = uuid(node.randomId(), node.randomId());
-        Class<?> type = handlers.tasks().classOf(task);
-        if (type == null) {
+        Tasks.Definition definition = handlers.tasks().definitionOf(task);
+        if (definition == null) {
             obstacle =
                     "the handler starts a task on a node that has registered none: call register"
                             + " with Tasks on every node";
             return id;
         }
-        Bytes payload = handlers.tasks().formatOf(sender, type).encodeRequest(task);
-        long keyHash = handlers.tasks().keyHashOf(type, task);
+        StoredType format = handlers.tasks().formatOf(sender, definition.type());
+        Bytes payload = format.encodeRequest(task);
+        kept.send(format.codec(), task);
+        long keyHash = TaskCatalog.keyHashOf(definition, task);
         OutboxEntry entry =
-                OutboxEntry.ofTask(id, type.getSimpleName(), payload, micros, deletions)
+                OutboxEntry.ofTask(id, definition.name(), payload, micros, deletions)
                         .with(OutboxEntry.Order.of(queue, keyHash));
         add(new Item(id, entry, dueMicros), guard);
         return id;

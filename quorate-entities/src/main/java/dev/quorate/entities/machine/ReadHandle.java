@@ -83,8 +83,8 @@ sealed class ReadHandle implements EntityView<Object> permits WriteHandle {
         return guard.use(() -> {
             Bytes own = value;
             guard.read(own == null ? 0 : own.length());
-            return guard.load(
-                    () -> own == null ? type.initial().get() : type.value().<Object>decode(own));
+            return guard.load(() ->
+                    own == null ? type.initial().get() : this.<Object>decode("", Bytes.EMPTY, own));
         });
     }
 
@@ -92,10 +92,12 @@ sealed class ReadHandle implements EntityView<Object> permits WriteHandle {
     public final <K, V> Optional<V> get(Sorted<K, V> collection, K key) {
         return guard.use(() -> {
             EntityType.Elements formats = formatsOf(collection);
-            Bytes found = element(parts.get(collection.name()), formats.keys().encode(key));
+            Bytes encodedKey = formats.keys().encode(key);
+            Bytes found = element(parts.get(collection.name()), encodedKey);
             return found == null
                     ? Optional.empty()
-                    : Optional.of(guard.load(() -> formats.values().<V>decode(found)));
+                    : Optional.of(
+                            guard.load(() -> this.<V>decode(collection.name(), encodedKey, found)));
         });
     }
 
@@ -131,6 +133,14 @@ sealed class ReadHandle implements EntityView<Object> permits WriteHandle {
                             + " with these types: declare it with Entity.with");
         }
         return formats;
+    }
+
+    /// Decodes the value, or an element (rule V2).
+    ///
+    /// @param collection empty for the value
+    @SuppressWarnings("TypeParameterUnusedInFormals") // the signatures of Entity ensure the types
+    <T> T decode(String collection, Bytes key, Bytes stored) {
+        return type.read(collection, stored).value();
     }
 
     final int vshard() {

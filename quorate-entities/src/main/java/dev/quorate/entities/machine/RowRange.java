@@ -91,10 +91,7 @@ record RowRange<K, V>(
 
     @Override
     public List<Map.Entry<K, V>> entries() {
-        return list(row ->
-                Map.entry(
-                        formats.keys().<K>decode(row.getKey()),
-                        formats.values().<V>decode(row.getValue())));
+        return list(row -> Map.entry(formats.keys().<K>decode(row.getKey()), valueOf(row)));
     }
 
     @Override
@@ -104,7 +101,11 @@ record RowRange<K, V>(
 
     @Override
     public List<V> values() {
-        return list(row -> formats.values().<V>decode(row.getValue()));
+        return list(row -> valueOf(row));
+    }
+
+    private V valueOf(Map.Entry<Bytes, Bytes> row) {
+        return handle.decode(formats.declared().name(), row.getKey(), row.getValue());
     }
 
     private <T> List<T> list(Function<Map.Entry<Bytes, Bytes>, T> decoder) {

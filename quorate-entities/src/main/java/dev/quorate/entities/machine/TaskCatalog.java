@@ -8,6 +8,7 @@ import dev.quorate.entity.StoredType;
 import dev.quorate.entity.Tasks;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,17 +24,28 @@ final class TaskCatalog {
 
     /// Adds handlers, in place of those for the same classes.
     synchronized void register(Tasks further) {
-        Tasks all = further;
-        for (String path : registered().allowedChanges()) {
-            all = all.allowChange(path);
+        Tasks known = registered();
+        for (Tasks.Definition added : further.byName().values()) {
+            known = known.without(added.type());
         }
-        for (Tasks.Definition old : registered().byName().values()) {
-            Tasks.Definition named = further.byName().get(old.name());
-            if (named == null || !named.type().equals(old.type())) {
-                all = all.on(old.type(), old.concurrency(), old.timeout(), old.handler());
+        tasks = known.and(further);
+    }
+
+    /// @param senders one of them has the modules of Jackson that the class needs
+    /// @throws EntityException if none of them can store it
+    static void requireStorable(Tasks.Definition task, Collection<EntityType> senders) {
+        String what = "the task " + task.name();
+        for (EntityType sender : senders) {
+            try {
+                if (!sender.formats().isStandard()) {
+                    var _ = sender.formats().strict(task.type(), what);
+                    return;
+                }
+            } catch (EntityException _) {
+                // the modules of another type may fit
             }
         }
-        tasks = all;
+        var _ = EntityFormats.STANDARD.strict(task.type(), what);
     }
 
     Tasks registered() {
@@ -56,10 +68,10 @@ final class TaskCatalog {
         return known == null ? null : known.byName().get(name);
     }
 
-    /// The registered class of a task; null while none are registered.
+    /// The definition of a task's class; null while none are registered.
     ///
     /// @throws EntityException if it is not among them
-    @Nullable Class<?> classOf(Object task) {
+    Tasks.@Nullable Definition definitionOf(Object task) {
         Tasks known = tasks;
         if (known == null) {
             return null;
@@ -67,11 +79,11 @@ final class TaskCatalog {
         Class<?> own = EntityFormats.classOf(task);
         Tasks.Definition named = known.byName().get(own.getSimpleName());
         if (named != null && named.type().equals(own)) {
-            return own;
+            return named;
         }
         for (Tasks.Definition one : known.byName().values()) {
             if (one.type().isInstance(task)) {
-                return one.type();
+                return one;
             }
         }
         if (!learnsClasses) {
@@ -83,14 +95,12 @@ final class TaskCatalog {
                     new UnknownCommand("the task " + own.getSimpleName() + " is not registered"));
         }
         tasks = known.on(own, (_, _) -> null);
-        return own;
+        return find(own.getSimpleName());
     }
 
     /// The hash of a task's fairness key, which is never 0; 0 for none.
-    ///
-    /// @param type from [#classOf]
-    long keyHashOf(Class<?> type, Object task) {
-        String key = Objects.requireNonNull(find(type.getSimpleName())).handler().fairnessKey(task);
+    static long keyHashOf(Tasks.Definition definition, Object task) {
+        String key = definition.handler().fairnessKey(task);
         long hash = key == null ? 0 : Hash64.of(Bytes.utf8(key));
         return key != null && hash == 0 ? 1 : hash;
     }
@@ -108,6 +118,12 @@ final class TaskCatalog {
         if (definition == null) {
             throw new UnknownCommand("this node has no handler for the task " + task.name());
         }
-        return formatOf(sender, definition.type()).decode(task.payload());
+        return formatOf(sender, definition.type())
+                .read(
+                        task.payload(),
+                        "task " + task.name(),
+                        registered().allowedChanges(),
+                        /* keepsUnknown= */ false)
+                .value();
     }
 }

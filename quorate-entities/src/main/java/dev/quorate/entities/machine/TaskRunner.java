@@ -124,7 +124,7 @@ final class TaskRunner {
         public String obstacleOf(String name) {
             if (pause != Pause.KNOWN) {
                 return "group 0 has not confirmed that tasks may run";
-            } else if (!port.handlers.context().get().areTasksChecked()) {
+            } else if (!port.handlers.context().get().isAccepted()) {
                 return "its node has not compared its class with the stored one yet";
             } else if (port.zero.closed() != null) {
                 return "the cluster is closed";

@@ -1,5 +1,6 @@
 package dev.quorate.entities.machine;
 
+import dev.quorate.entity.Backfill;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityException.Kind;
 import dev.quorate.entity.EntityHandle;
@@ -13,11 +14,14 @@ import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityHead.Part;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.message.Write;
+import dev.quorate.node.json.ReadBack;
 import dev.quorate.types.Bytes;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +35,9 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
 
     /// The stamps of collections whose last element this call has removed.
     private final Map<String, Long> emptied = new HashMap<>();
+
+    /// Identifies the value, by an empty collection and key, or an element.
+    private record Row(String collection, Bytes key) {}
 
     private int version;
     private int newCollections;
@@ -67,10 +74,51 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
         version = Math.max(version, newer);
     }
 
-    private Bytes encode(StoredType format, Object next) {
+    @Override
+    @SuppressWarnings("TypeParameterUnusedInFormals") // the signatures of Entity ensure the types
+    <T> T decode(String collection, Bytes key, Bytes stored) {
+        if (outgoing.place() == Handlers.Place.LOG) {
+            return type.formatOf(collection).decode(stored);
+        }
+        ReadBack.Result read = type.read(collection, stored);
+        outgoing.kept.read(new Row(collection, key), read);
+        return read.value();
+    }
+
+    private Bytes encode(Row row, Object next) {
+        StoredType format = type.formatOf(row.collection());
         Bytes encoded = outgoing.place().formatOf(format).encodeVerified(next);
         needs(format.codec().versionOf(next));
-        return encoded;
+        Bytes whole =
+                outgoing.kept.write(
+                        row, format.codec(), next, encoded, outgoing.keepsRetiredFields(type));
+        return EntityLimits.require(whole, format.bytesMax(), format.what());
+    }
+
+    /// Runs a backfill on the stored JSON (rule V8).
+    void repair(Backfill.OfJson backfill) {
+        String collection = backfill.collection();
+        if (collection.isEmpty()) {
+            Optional.ofNullable(value)
+                    .flatMap(stored -> repaired(backfill, Bytes.EMPTY, stored))
+                    .ifPresent(this::set);
+            return;
+        }
+        EntityType.Elements formats = Objects.requireNonNull(type.collections().get(collection));
+        @SuppressWarnings("unchecked") // keys and values come from its own formats
+        Sorted<Object, Object> declared = (Sorted<Object, Object>) formats.declared();
+        for (Map.Entry<Bytes, Bytes> row : guard.use(() -> scan(RowRange.all(this, formats)))) {
+            repaired(backfill, row.getKey(), row.getValue())
+                    .ifPresent(next -> put(declared, formats.keys().decode(row.getKey()), next));
+        }
+    }
+
+    private Optional<Object> repaired(Backfill.OfJson backfill, Bytes key, Bytes stored) {
+        Bytes next = backfill.apply(stored);
+        return next.equals(stored)
+                ? Optional.empty()
+                : Optional.of(
+                        guard.load(() -> this.<Object>decode(backfill.collection(), key, next)));
     }
 
     @Override
@@ -82,7 +130,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
     public Object set(Object next) {
         guard.run(() -> {
             tables.requireFit(type.name(), "", null, next, () -> value);
-            Bytes encoded = encode(type.value(), next);
+            Bytes encoded = encode(new Row("", Bytes.EMPTY), next);
             guard.write(encoded.length());
             value = encoded;
         });
@@ -100,7 +148,11 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
                     key,
                     next,
                     () -> element(parts.get(collection.name()), encodedKey));
-            var _ = replace(collection.name(), encodedKey, encode(formats.values(), next));
+            var _ =
+                    replace(
+                            collection.name(),
+                            encodedKey,
+                            encode(new Row(collection.name(), encodedKey), next));
         });
     }
 
@@ -117,6 +169,9 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
         Bytes old = element(known, key);
         if (old == null && next == null) {
             return false;
+        }
+        if (next == null) {
+            outgoing.kept.remove(new Row(collection, key)::equals);
         }
         guard.write(Math.max(key.length(), bytesOf(key, next)));
         Part part = known == null ? begin(collection) : known;
@@ -161,6 +216,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
 
     private void drop(String collection) {
         guard.write(0);
+        outgoing.kept.remove(row -> ((Row) row).collection().equals(collection));
         Part part = parts.remove(collection);
         if (part != null) {
             target.removeLater(vshard(), part.stamp());
@@ -189,6 +245,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
     public void delete() {
         guard.run(() -> {
             List.copyOf(parts.keySet()).forEach(this::drop);
+            outgoing.kept.remove(_ -> true);
             value = null;
             timerMicros = Cell.NEVER;
             outgoing.deleted();

@@ -54,7 +54,7 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field, lo
     /// What an index has of one entity.
     ///
     /// @param unfit describes a value that reads as null; empty for none
-    record Entry(Tuple values, String unfit, long hash) {}
+    record Entry(Tuple values, String unfit, boolean isUnreadable, long hash) {}
 
     /// The indexes of a table.
     static List<ColumnIndex> of(TableDefinition table) {
@@ -146,9 +146,11 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field, lo
             return null;
         }
         List<String> causes = new ArrayList<>(0);
+        boolean[] isUnreadable = {false};
         StoredRow.Unfit noting =
                 (one, column, cause) -> {
                     causes.add(UnfitValues.describe(one, cause));
+                    isUnreadable[0] |= column.isEmpty();
                     unfit.found(one, column, cause);
                 };
         Tuple values = Tuple.copyOf(i -> row.get(columns.get(i), noting), columns.size());
@@ -158,8 +160,17 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field, lo
         long hash = Hash64.of(values.encode());
         hash = isOrdered() ? Hash64.of(hash, TERM_FORMAT) : hash + termFormat;
         return causes.isEmpty()
-                ? new Entry(values, "", hash)
-                : new Entry(values, causes.getFirst(), ~hash);
+                ? new Entry(values, "", /* isUnreadable= */ false, hash)
+                : new Entry(
+                        values,
+                        causes.getFirst(),
+                        isUnreadable[0],
+                        isUnreadable[0] ? -hash : ~hash);
+    }
+
+    /// Takes the place of the index's field in [#UNFIT], for a row that cannot be decoded.
+    String unreadableTerm() {
+        return "unreadable " + field;
     }
 
     private static boolean isAllNull(Tuple values) {
@@ -172,7 +183,11 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field, lo
         document.add(new StringField(INDEX, field, Field.Store.NO));
         document.add(new NumericDocValuesField(HASH, entry.hash()));
         if (!entry.unfit().isEmpty()) {
-            document.add(new StringField(UNFIT, field, Field.Store.NO));
+            document.add(
+                    new StringField(
+                            UNFIT,
+                            entry.isUnreadable() ? unreadableTerm() : field,
+                            Field.Store.NO));
             document.add(new BinaryDocValuesField(UNFIT, new BytesRef(entry.unfit())));
         }
         if (!isOrdered() || !entry.unfit().isEmpty()) {

@@ -43,8 +43,7 @@ record DefinitionSource(TableDefinition table, boolean countsUnfitAsNull) implem
     public @Nullable Object derive(Column column, Bytes record) {
         try {
             Object component =
-                    table.component(
-                            column, () -> Bytes.EMPTY, () -> table.values().<Object>decode(record));
+                    table.component(column, () -> Bytes.EMPTY, () -> table.<Object>decode(record));
             return component == null ? null : ColumnValues.of(column, component);
         } catch (UnknownCommand unreadable) {
             throw new InvalidInput(

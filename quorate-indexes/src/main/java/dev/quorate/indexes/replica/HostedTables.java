@@ -84,7 +84,10 @@ public final class HostedTables implements TableHost {
 
     @Override
     public void keepIndexesIn(Path directory) {
-        runIn(new IndexDisk(directory));
+        runIn(
+                new IndexDisk(
+                        directory,
+                        tables.values().stream().anyMatch(TableDefinition::hasFunctions)));
     }
 
     /// Keeps the indexes in another environment; before the first machine opens.

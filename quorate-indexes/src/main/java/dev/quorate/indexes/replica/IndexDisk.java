@@ -1,11 +1,13 @@
 package dev.quorate.indexes.replica;
 
+import dev.quorate.entities.machine.ClassPathHash;
 import dev.quorate.entities.machine.IndexDirectories;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -21,9 +23,13 @@ final class IndexDisk implements IndexEnvironment {
     private static final int CLOSE_SECONDS = 30;
 
     private final Path directory;
+    private final String start;
     private final ScheduledThreadPoolExecutor threads;
 
-    IndexDisk(Path directory) {
+    /// @param hasFunctions whether a column is computed. A setting or a captured value may have
+    ///   changed it, so each start counts as another program
+    IndexDisk(Path directory, boolean hasFunctions) {
+        start = hasFunctions ? UUID.randomUUID().toString() : "";
         this.directory = directory;
         // at least two, since a commit waits for the disk
         threads =
@@ -34,6 +40,11 @@ final class IndexDisk implements IndexEnvironment {
         threads.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         threads.allowCoreThreadTimeOut(true);
         threads.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    @Override
+    public String program() {
+        return ClassPathHash.ofProgram() + start;
     }
 
     @Override

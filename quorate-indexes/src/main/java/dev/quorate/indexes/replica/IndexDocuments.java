@@ -64,12 +64,12 @@ final class IndexDocuments {
     /// Describes a value that does not fit its column; empty if the index has none.
     ///
     /// @param outdated the keys whose documents do not count
-    static String firstUnfit(IndexReader reader, ColumnIndex index, Set<String> outdated)
+    static String firstUnfit(IndexReader reader, String term, Set<String> outdated)
             throws IOException {
         for (LeafReaderContext context : reader.leaves()) {
             LeafReader segment = context.reader();
             PostingsEnum documents =
-                    segment.postings(new Term(ColumnIndex.UNFIT, index.field()), PostingsEnum.NONE);
+                    segment.postings(new Term(ColumnIndex.UNFIT, term), PostingsEnum.NONE);
             if (documents == null) {
                 continue;
             }

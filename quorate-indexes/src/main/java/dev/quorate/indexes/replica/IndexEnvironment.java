@@ -21,9 +21,7 @@ public interface IndexEnvironment {
     }
 
     /// Identifies the whole program. After it has changed, indexes are compared in the background.
-    default String program() {
-        return CodeIdentity.ofProgram();
-    }
+    String program();
 
     /// Opens the files of a group's indexes, and creates their directory.
     Directory open(GroupId group) throws IOException;

@@ -55,12 +55,16 @@ final class IndexedView implements AutoCloseable {
     }
 
     /// Names a row that an index has as null, since the query may never read it (rule X8).
+    ///
+    /// @throws QueryFailure if that cannot be decoded at all (rule V2)
     void reportUnfit(ColumnIndex index, Budget budget) throws IOException {
-        String unfit =
-                IndexDocuments.firstUnfit(
-                        pinned.reader(),
-                        index,
-                        Objects.requireNonNullElse(changedIn(index), Set.of()));
+        Set<String> outdated = Objects.requireNonNullElse(changedIn(index), Set.of());
+        String unreadable =
+                IndexDocuments.firstUnfit(pinned.reader(), index.unreadableTerm(), outdated);
+        if (!unreadable.isEmpty()) {
+            throw UnfitValues.failure(unreadable);
+        }
+        String unfit = IndexDocuments.firstUnfit(pinned.reader(), index.field(), outdated);
         if (!unfit.isEmpty()) {
             budget.report(
                     new TableScan(index.table().declared().name(), index.columnNames(), 0, unfit));

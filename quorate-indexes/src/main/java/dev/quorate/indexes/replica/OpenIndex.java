@@ -425,7 +425,7 @@ final class OpenIndex implements AutoCloseable {
             IndexState.Progress own = progress.get(index.field());
             String text =
                     own != null && own.isReady()
-                            ? IndexDocuments.firstUnfit(reader, index, Set.of())
+                            ? IndexDocuments.firstUnfit(reader, index.field(), Set.of())
                             : "";
             if (!text.isEmpty()) {
                 found.put(index.table().declared().name() + " " + index.columnNames(), text);

@@ -29,7 +29,7 @@ final class QueryRow implements RowValues {
                                         asked.name(),
                                         index,
                                         0,
-                                        unfitValues.add(one, column, cause)));
+                                        unfitValues.addForQuery(one, column, cause)));
     }
 
     /// @param chosenBy see [TableScan#index]

@@ -63,7 +63,9 @@ final class ReplicaTables implements GroupTables {
         this.host = host;
         this.group = group;
         this.machine = machine;
-        unfit = new UnfitValues(environment == null ? () -> 0 : environment::nanos);
+        unfit =
+                new UnfitValues(
+                        environment == null ? () -> 0 : environment::nanos, machine::suspect);
         indexing =
                 environment == null || host.indexes.isEmpty()
                         ? null

@@ -101,7 +101,7 @@ final class SearchView implements AutoCloseable {
                                                     name,
                                                     index.columnNames(),
                                                     0,
-                                                    unfit.add(one, column, cause))));
+                                                    unfit.addForQuery(one, column, cause))));
             IndexDocuments.Found found = pinned.find(index, key);
             if (!IndexDocuments.agree(found, value)) {
                 if (found != null) {

@@ -97,10 +97,7 @@ final class StoredRow {
                 throw new UnknownCommand(
                         "it needs version " + head.version() + " of " + table.type());
             }
-            value =
-                    encoded == null
-                            ? table.type().initial().get()
-                            : table.values().<Object>decode(encoded);
+            value = encoded == null ? table.type().initial().get() : table.<Object>decode(encoded);
         }
         return value;
     }

@@ -75,6 +75,17 @@ public record TableDefinition(
         return definition;
     }
 
+    /// Decodes a stored value or element (rules X7 and V2).
+    @SuppressWarnings(
+            "TypeParameterUnusedInFormals") // the signatures of EntityTable ensure the types
+    public <T> T decode(Bytes stored) {
+        return type.read(collection == null ? "" : collection.declared().name(), stored).value();
+    }
+
+    boolean hasFunctions() {
+        return contents.values().stream().anyMatch(Computation.class::isInstance);
+    }
+
     private Class<?> valueClass() {
         return collection == null ? type.valueClass() : collection.declared().valueType();
     }
@@ -299,7 +310,7 @@ public record TableDefinition(
                                     () ->
                                             old == null
                                                     ? type.initial().get()
-                                                    : values().<Object>decode(old)))
+                                                    : this.<Object>decode(old)))
                     && component != null;
         } catch (InvalidInput _) {
             return component == null; // its code has thrown before, too

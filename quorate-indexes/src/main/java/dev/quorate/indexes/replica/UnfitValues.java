@@ -1,11 +1,14 @@
 package dev.quorate.indexes.replica;
 
+import dev.quorate.api.Outcome;
 import dev.quorate.kv.keyspace.EntityName;
+import dev.quorate.query.QueryFailure;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.PrintableText;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -17,17 +20,43 @@ final class UnfitValues {
 
     private final Map<String, Found> byColumn = new ConcurrentHashMap<>();
     private final LongSupplier nanos;
+    private final Consumer<EntityName> unreadable;
 
     private record Found(EntityName entity, boolean isElement, String text, long nanos) {}
 
-    UnfitValues(LongSupplier nanos) {
+    /// @param unreadable receives the entities that a query cannot decode
+    UnfitValues(LongSupplier nanos, Consumer<EntityName> unreadable) {
+        this.unreadable = unreadable;
         this.nanos = nanos;
+    }
+
+    /// Like [#add], for a query.
+    ///
+    /// @throws QueryFailure if no column of the row can be read (rule V2)
+    String addForQuery(StoredRow row, String column, String cause) {
+        String text = add(row, column, cause);
+        if (column.isEmpty()) {
+            throw failure(text);
+        }
+        return text;
+    }
+
+    /// The end of a query that needs a row which cannot be decoded.
+    static QueryFailure failure(String row) {
+        return QueryFailure.permanent(
+                Outcome.Code.REFUSED,
+                "a stored value cannot be read, so the result would be wrong: %s. Run a program that reads it, or repair it with backfillJson"
+                        .formatted(row));
     }
 
     /// Records a value, and returns its description.
     String add(StoredRow row, String column, String cause) {
         String table = row.table.declared().name();
         String text = describe(row, cause);
+        if (column.isEmpty()) {
+            unreadable.accept(EntityName.of(row.table.type().name(), row.key));
+            return text;
+        }
         byColumn.put(
                 table + " " + column,
                 new Found(

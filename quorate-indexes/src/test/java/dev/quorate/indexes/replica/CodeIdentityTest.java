@@ -2,6 +2,7 @@ package dev.quorate.indexes.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.entities.machine.ClassPathHash;
 import dev.quorate.mapping.TypeGraph;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
@@ -36,14 +37,14 @@ class CodeIdentityTest {
         String path = directory + File.pathSeparator + directory.resolve("missing.jar");
         Files.writeString(directory.resolve("Helper.class"), "one");
         writeJar("one");
-        String first = CodeIdentity.ofClassPath(path);
+        String first = ClassPathHash.ofClassPath(path);
         Files.writeString(directory.resolve("node.log"), "a line");
-        assertThat(CodeIdentity.ofClassPath(path)).isEqualTo(first);
+        assertThat(ClassPathHash.ofClassPath(path)).isEqualTo(first);
 
         writeJar("two");
-        String second = CodeIdentity.ofClassPath(path);
+        String second = ClassPathHash.ofClassPath(path);
         Files.writeString(directory.resolve("Helper.class"), "two");
-        assertThat(List.of(first, second, CodeIdentity.ofClassPath(path))).doesNotHaveDuplicates();
+        assertThat(List.of(first, second, ClassPathHash.ofClassPath(path))).doesNotHaveDuplicates();
     }
 
     private void writeJar(String content) throws IOException {

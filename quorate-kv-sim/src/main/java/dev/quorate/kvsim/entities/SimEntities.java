@@ -11,6 +11,7 @@ import dev.quorate.entities.Entities;
 import dev.quorate.entities.machine.EntityMachine;
 import dev.quorate.entities.machine.FrozenEntities;
 import dev.quorate.entities.machine.HostedEntities;
+import dev.quorate.entities.machine.SampleStore;
 import dev.quorate.entities.machine.TableHost;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityType;
@@ -32,6 +33,7 @@ import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.kvsim.cluster.StoredRows;
 import dev.quorate.message.Refusal;
 import dev.quorate.metadata.GroupInfo;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.node.ClusterView;
@@ -40,6 +42,7 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.TransactionClient;
 import dev.quorate.node.UnknownException;
+import dev.quorate.node.call.ProgramRecord;
 import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.placement.Layout;
 import dev.quorate.query.LastWrites;
@@ -105,6 +108,17 @@ public final class SimEntities extends SimProgram {
 
     /// Gives the program of each start, from the one that its node has installed.
     public UnaryOperator<Entities> atStart = program -> program;
+
+    /// Gives the program that a node has installed, in the place of the two of a [#rollOut].
+    @Nullable Function<NodeId, Entities> programOf;
+
+    /// The samples of each node; null unless [#keepSamples] was called.
+    private @Nullable Map<NodeId, SampleStore> samples;
+
+    /// The node whose start may be refused, and its refusal.
+    private @Nullable NodeId attempting;
+
+    private String refusal = "";
 
     /// Sees the program of each start, before its machines open.
     public BiConsumer<StoreProcess, HostedEntities> starting = (_, _) -> {};
@@ -185,7 +199,7 @@ public final class SimEntities extends SimProgram {
         @Override
         public void openedOn(NodeId node) {
             HostedEntities running = Objects.requireNonNull(hosts.get(node));
-            if (!running.tables().equals(TableHost.NONE)) {
+            if (!running.tables().equals(TableHost.NONE) || running.hasSamples()) {
                 program = running;
                 run(program::replica);
             } else if (!program.equals(running)) {
@@ -278,6 +292,11 @@ public final class SimEntities extends SimProgram {
     /// Gives the states identities, and checks them at each start (rule H2).
     public void checkOwners() {
         hasOwners = true;
+    }
+
+    /// Lets the nodes take samples, and read their values in the background (rules V4 and V5).
+    public void keepSamples() {
+        samples = new TreeMap<>();
     }
 
     /// Also finds differences that a later write would hide. The row caches are then always written
@@ -394,6 +413,43 @@ public final class SimEntities extends SimProgram {
         cluster.simulation().restart(node);
         cluster.storm(0.15);
         awaitNodes();
+    }
+
+    /// Restarts a node with a program that may be refused, and then with its former one.
+    ///
+    /// @return the refusal; empty if it has started
+    String attemptStart(NodeId node, Runnable install, Runnable reinstall) {
+        awaitNodes();
+        cluster.simulation().crash(node);
+        install.run();
+        attempting = node;
+        refusal = "";
+        cluster.simulation().restart(node);
+        cluster.await(
+                "the start of " + node,
+                LIMIT,
+                () -> ready.containsKey(node) || !refusal.isEmpty() ? "" : "it waits");
+        attempting = null;
+        restart(node, reinstall);
+        return refusal;
+    }
+
+    /// Waits until the backfills that all nodes have, have ended.
+    public void awaitBackfills() {
+        cluster.await(
+                "the backfills",
+                LIMIT,
+                () -> {
+                    MetadataView view = Objects.requireNonNull(cluster.view());
+                    ProgramRecord record = ProgramRecord.in(view);
+                    return hosts.values().stream()
+                            .flatMap(host -> host.types().values().stream())
+                            .map(type -> record.due(type, ProgramRecord.membersIn(view)))
+                            .filter(Objects::nonNull)
+                            .map(step -> step + " is at " + record.backfills().get(step))
+                            .findFirst()
+                            .orElse("");
+                });
     }
 
     /// Ends faults and load, and checks that the replicas of each group have equal rows.
@@ -638,7 +694,12 @@ public final class SimEntities extends SimProgram {
     @Override
     public void prepare(StoreProcess process) {
         Entities installed = upgraded.contains(process.id) ? after : before;
-        HostedEntities program = atStart.apply(installed).inMemory();
+        HostedEntities program =
+                (programOf == null ? atStart.apply(installed) : programOf.apply(process.id))
+                        .inMemory();
+        if (samples != null) {
+            program.keepSamplesIn(samples.computeIfAbsent(process.id, _ -> SampleStore.onHeap()));
+        }
         program.simulate(partBytes, handlerTime::endDetachedCall, handlerTime::nextNanos);
         starting.accept(process, program);
         hosts.put(process.id, program);
@@ -691,6 +752,10 @@ public final class SimEntities extends SimProgram {
         process.after(
                 RETRY_NANOS,
                 () -> {
+                    if (!gate.refusal().isEmpty() && process.id.equals(attempting)) {
+                        refusal = gate.refusal();
+                        return;
+                    }
                     if (!gate.refusal().isEmpty()) {
                         throw cluster.unsafe(
                                 process.id + " refuses its program: " + gate.refusal());

@@ -14,6 +14,7 @@ import dev.quorate.types.RequestId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -76,7 +77,7 @@ record SimEntityClient(SimEntities program, SimEntities.Running home)
             throw new AssertionError(start);
         }
         try {
-            handler.messages().decode(call.payload());
+            var _ = Objects.requireNonNull(old).read(handler, call.payload());
         } catch (UnknownCommand unreadable) {
             throw new AssertionError(start + ": " + unreadable.getMessage(), unreadable);
         }

@@ -113,6 +113,9 @@ public sealed interface EntityRequest {
         }
     }
 
+    /// Runs a backfill on the entity, if that exists. The reply is empty.
+    record Fill(String type, String key, String backfill) implements EntityRequest {}
+
     /// Asks the leader to run a transaction in the key's group. It is in no log, and does not leave
     /// the node, which has the body.
     ///
@@ -197,6 +200,7 @@ public sealed interface EntityRequest {
                     out.text(delete.idempotencyKey());
                 }
             }
+            case Fill fill -> out.u8(8).text(fill.backfill());
             case Transact transact -> out.u8(6).i64(transact.number());
             case Outbox outbox ->
                     out.u8(5)
@@ -239,11 +243,11 @@ public sealed interface EntityRequest {
         }
         String key = in.text();
         String type = in.text();
-        int kind = in.below(CALLER + 1);
+        int kind = in.below(CALLER + 2);
         if (kind == CALLER) {
             in.i64();
             in.i32();
-            kind = in.below(CALLER);
+            kind = in.below(CALLER + 2);
         }
         EntityRequest request =
                 switch (kind) {
@@ -260,6 +264,8 @@ public sealed interface EntityRequest {
                     case 3 -> new Locate(type, key);
                     case 4 -> new Delete(type, key, in.hasMore() ? in.text() : "");
                     case 6 -> new Transact(key, in.i64());
+                    case CALLER -> throw new MalformedBytes("a request has two callers");
+                    case 8 -> new Fill(type, key, in.text());
                     default ->
                             new Outbox(
                                     type,

@@ -1,6 +1,7 @@
 package dev.quorate.entity.wire;
 
 import java.util.List;
+import java.util.Objects;
 
 /// The lasting troubles of the handlers on one node, as JSON over the links.
 ///
@@ -12,10 +13,23 @@ public record HandlerReport(
         List<FailedTimers> timers,
         OutboxReport outbox,
         TableReport tables,
-        String earlySender) {
+        String earlySender,
+        List<Unreadable> unreadable) {
     /// No trouble.
     public static final HandlerReport NONE =
-            new HandlerReport(List.of(), List.of(), OutboxReport.NONE, TableReport.NONE, "");
+            new HandlerReport(
+                    List.of(), List.of(), OutboxReport.NONE, TableReport.NONE, "", List.of());
+
+    /// A node of 0.4.0 reports no unreadable values.
+    public HandlerReport {
+        unreadable = Objects.requireNonNullElse(unreadable, List.of());
+    }
+
+    /// The stored values of a type, and the items in its outboxes, that the node's program cannot
+    /// read.
+    ///
+    /// @param example the key and cause of one
+    public record Unreadable(String type, long count, String example) {}
 
     /// Why this program must not reach further nodes; empty if it may. A snapshot repairs the
     /// replica that has stopped, but only while other nodes have the former program.

@@ -69,6 +69,7 @@ public final class ClusterImport {
                                         owners,
                                         manifest.withoutEntities(restore.retiredEntities()),
                                         metadata));
+        restore.adopt(manifest.shapes());
         restore.loadMetadata(name, number, metadata);
         String remarks =
                 " Restored settings: %d; sequences: %d. "

@@ -22,6 +22,7 @@ import dev.quorate.transaction.SlotBytes;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.SlotSet;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -99,6 +100,14 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
 
     /// The names of the types that this program has given up on purpose.
     Set<String> retired();
+
+    /// Whether the replicas from which the last run has taken samples have opened.
+    boolean hasAllSamples();
+
+    /// How this program reads the node's samples differently than the last one (rule V5).
+    ///
+    /// @param hasRun whether it has run in the cluster before
+    List<String> differencesInSamples(boolean hasRun);
 
     /// Passes the node's side to the handlers.
     void runIn(HandlerContext context);

@@ -19,6 +19,11 @@ public interface HandlerContext {
                 }
 
                 @Override
+                public boolean isAccepted() {
+                    return false;
+                }
+
+                @Override
                 public String whySuspended() {
                     return "its node is starting";
                 }
@@ -39,19 +44,24 @@ public interface HandlerContext {
         return "";
     }
 
-    /// Compares classes of tasks with their stored shapes, before they are registered.
+    /// Registers tasks, and compares them with the stored names and samples. None runs meanwhile.
     ///
     /// @throws dev.quorate.node.directory.StartRefused if the node would misread waiting ones; it
     ///   then stops
-    default void checkTasks(Tasks tasks) {}
+    default void register(Tasks tasks, Runnable registration) {
+        registration.run();
+    }
 
-    /// Whether the registered tasks have passed that comparison.
-    default boolean areTasksChecked() {
+    /// Whether the program and its registered tasks have passed the checks of a start.
+    default boolean isAccepted() {
         return true;
     }
 
-    /// Notes that a message to a type is in an outbox.
-    default void waits(String type, String message) {}
+    /// Whether a write of a type must keep the fields that this program has retired, since other
+    /// nodes may use them. Asking requests their end (rule V6).
+    default boolean keepsRetiredFields(String type) {
+        return false;
+    }
 
     /// Whether the free space of this node's disk is below its reserve.
     default boolean isDiskLow() {

@@ -1,6 +1,5 @@
 package dev.quorate.node.call;
 
-import dev.quorate.entity.EntityType;
 import dev.quorate.entity.Tasks;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
@@ -9,44 +8,43 @@ import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.metadata.ServiceVersions;
 import dev.quorate.node.json.Shape;
-import dev.quorate.node.json.ShapeFacts;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.Hash64;
+import dev.quorate.types.NodeId;
 import dev.quorate.types.PrintableText;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.zip.DeflaterInputStream;
-import java.util.zip.InflaterInputStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the shapes of the entities' types in group 0, and decides once whether this node's program
-/// may run (ADR 97). Not thread-safe.
+/// Keeps the shapes of the entities' types, the names of their tasks and the [ProgramRecord] in
+/// group 0, and decides from them whether this node's program may run (rules V1, V6 and V7). Not
+/// thread-safe.
 public final class ProgramShapes {
+    static final String KIND = "entity-shape";
+
     private static final Logger LOG = LoggerFactory.getLogger(ProgramShapes.class);
-    private static final String KIND = "entity-shape";
     private static final String TYPES = "types";
     private static final String TASKS = "tasks";
 
-    /// Precedes the name of a task among the shapes of a backup. No type has such a name.
-    private static final String TASK_IN_BACKUP = "task#";
+    /// Names among the shapes of a backup. No type has such a name.
+    private static final String PROGRAMS_IN_BACKUP = "#programs";
+
+    private static final String ROLLOUT_IN_BACKUP = "#rollout";
 
     /// The digests of the programs that have run, the latest last.
     private static final RegistryKey PROGRAMS = new RegistryKey(KIND, "programs", "");
@@ -57,156 +55,242 @@ public final class ProgramShapes {
     private final EntityHost host;
     private final SortedMap<String, Shape> own = new TreeMap<>();
     private final long digest;
-    private boolean isRollback;
+    private boolean hasRun;
 
-    // by type, the active version for which its shape is stored
-    private final Map<String, Integer> recorded = new HashMap<>();
+    /// The types whose shapes are stored.
+    private final Set<String> recorded = new HashSet<>();
 
-    private final TaskShapes tasks = new TaskShapes();
+    /// The names of the tasks that were registered or retired, with their status.
+    private final SortedMap<String, Shape.Status> tasks = new TreeMap<>();
+
     private final Set<String> recordedTasks = new HashSet<>();
 
-    /// By type, the messages that this node has seen in outboxes.
-    private final Map<String, Set<String>> waiting = new HashMap<>();
-
-    ProgramShapes(EntityHost host) {
+    public ProgramShapes(EntityHost host) {
         this.host = host;
         host.types().forEach((name, type) -> own.put(name, ShapeComparison.shapeOf(type)));
-        digest =
-                Hash64.of(
-                        ShapeFacts.without(Shape.of("a program", own), ShapeFacts::isFact)
-                                .writeTo(new BytesWriter())
-                                .finish());
+        digest = Hash64.of(Shape.of("a program", own).writeTo(new BytesWriter()).finish());
     }
 
-    /// The entry that forgets the shape of a type without entities.
-    public static MetadataEntry removal(String type) {
-        return new RegistryChange.Remove(keyOf(type), RegistryChange.ANY);
+    /// Equal for programs with equal shapes.
+    public long digest() {
+        return digest;
     }
 
-    /// Whether group 0 has the shape of a type.
-    public static boolean isStored(MetadataView view, String type) {
-        return view.registry().value(keyOf(type)) != null;
+    /// The entry that forgets a type without entities.
+    public static MetadataEntry removal(MetadataView view, String type) {
+        MetadataEntry shape = new RegistryChange.Remove(keyOf(type), RegistryChange.ANY);
+        ProgramRecord rest = ProgramRecord.in(view).without(type);
+        return rest.equals(ProgramRecord.in(view))
+                ? shape
+                : new MetadataEntry.Batch(List.of(shape, rest.entryAfter(view)));
     }
 
     /// The stored shape of a type; null if there is none.
     public static @Nullable Shape stored(MetadataView view, String type) {
-        return stored(view, keyOf(type));
-    }
-
-    private static @Nullable Shape stored(MetadataView view, RegistryKey key) {
-        RegistryValue stored = view.registry().value(key);
+        RegistryValue stored = view.registry().value(keyOf(type));
         return stored == null ? null : decode(stored.content());
-    }
-
-    private static RegistryKey keyOfTask(String name) {
-        return new RegistryKey(KIND, TASKS, name);
-    }
-
-    /// Adds the classes of tasks; see [TaskShapes#add].
-    void register(Tasks added) {
-        tasks.add(added, host.types().values());
-        recordedTasks.removeAll(added.byName().keySet());
-    }
-
-    /// Notes that a message waits in outboxes, so that its fields become as fixed as those of a
-    /// value.
-    void waits(String type, String message) {
-        waiting.computeIfAbsent(type, _ -> new TreeSet<>()).add(message);
-        recorded.remove(type);
     }
 
     private static RegistryKey keyOf(String type) {
         return new RegistryKey(KIND, TYPES, type);
     }
 
-    /// The stored shapes, by type or task.
+    /// The stored shapes by type, the programs that have run, and the backfills that have ended.
     public static SortedMap<String, Bytes> forBackup(MetadataView view) {
         SortedMap<String, Bytes> shapes = new TreeMap<>();
         view.registry()
                 .valuesOf(KIND, TYPES)
                 .forEach(one -> shapes.put(one.key().member(), one.content()));
-        view.registry()
-                .valuesOf(KIND, TASKS)
-                .forEach(one -> shapes.put(TASK_IN_BACKUP + one.key().member(), one.content()));
+        RegistryValue programs = view.registry().value(PROGRAMS);
+        if (programs != null) {
+            shapes.put(PROGRAMS_IN_BACKUP, programs.content());
+        }
+        ProgramRecord carried = ProgramRecord.in(view).forBackup();
+        if (!carried.equals(ProgramRecord.NONE)) {
+            shapes.put(ROLLOUT_IN_BACKUP, carried.encode());
+        }
         return shapes;
     }
 
-    /// Why a program must not load a backup with these shapes; empty if it may.
-    public static String refusal(EntityHost host, Map<String, Bytes> shapes) {
-        List<String> all = new ArrayList<>();
-        TaskShapes registered = new TaskShapes();
-        registered.add(host.tasks(), host.types().values());
-        for (String name : registered.names()) {
-            Bytes content = shapes.get(TASK_IN_BACKUP + name);
-            if (content != null) {
-                all.addAll(
-                        registered
-                                .compare(name, decode(content), /* isShared= */ false)
-                                .differences());
-            }
-        }
-        shapes.forEach((name, content) -> {
-            EntityType type = host.types().get(name);
-            if (type != null) {
-                new ShapeComparison(
+    /// What [#forBackup] gives in a cluster that has run only this program.
+    public SortedMap<String, Bytes> asBackup() {
+        SortedMap<String, Bytes> shapes = new TreeMap<>();
+        own.forEach((type, shape) -> shapes.put(type, encode(shape)));
+        return shapes;
+    }
+
+    private static ProgramRecord rolloutIn(Map<String, Bytes> backup) {
+        Bytes carried = backup.get(ROLLOUT_IN_BACKUP);
+        return carried == null ? ProgramRecord.NONE : ProgramRecord.decode(carried);
+    }
+
+    /// Why this program must not load a backup with these shapes; empty if it may.
+    public String refusalOfBackup(Map<String, Bytes> backup) {
+        return sentence(
+                "the backup has",
+                Stream.concat(
+                                differencesFrom(backup).stream(),
+                                rolloutIn(backup)
+                                        .unmet(declared(Map.of()), backup::containsKey)
+                                        .stream())
+                        .toList());
+    }
+
+    /// What this program would misread in data with the shapes of a backup.
+    public List<String> differencesFrom(Map<String, Bytes> backup) {
+        boolean hasWritten = digestsIn(backup.get(PROGRAMS_IN_BACKUP)).contains(digest);
+        Map<String, ShapeComparison> compared = new TreeMap<>();
+        backup.forEach((type, content) -> {
+            if (own.containsKey(type)) {
+                compared.put(
+                        type,
+                        compare(
+                                type,
                                 decode(content),
-                                ShapeComparison.shapeOf(type),
-                                new ShapeComparison.Situation(
-                                        type.changes(),
-                                        type.version(),
-                                        /* isShared= */ false,
-                                        /* isRollback= */ false))
-                        .differences()
-                        .forEach(one -> all.add("in entity " + name + ", " + one));
+                                rolloutIn(backup),
+                                /* isShared= */ false,
+                                hasWritten));
             }
         });
-        return sentence("the backup has", all);
+        return differencesIn(compared);
+    }
+
+    /// The rollout of a cluster that takes the data of a backup.
+    public ProgramRecord restoring(MetadataView view, Map<String, Bytes> backup) {
+        return ProgramRecord.in(view).restoring(rolloutIn(backup), declared(Map.of()));
     }
 
     private static Shape decode(Bytes stored) {
-        return Shape.read(new BytesReader(inflate(stored)));
+        return Shape.read(new BytesReader(Deflation.inflate(stored)));
+    }
+
+    private static Bytes encode(Shape shape) {
+        return Deflation.deflate(shape.writeTo(new BytesWriter()).finish());
     }
 
     /// Why this program must not start; empty if it may.
     ///
     /// @param view at least as new as the start
     String refusal(MetadataView view) {
-        isRollback = programs(view).contains(digest);
-        List<String> all = new ArrayList<>();
+        hasRun = programs(view).contains(digest);
+        Map<String, ShapeComparison> compared = compareAll(view);
+        List<String> all = new ArrayList<>(differencesIn(compared));
         for (RegistryValue stored : view.registry().valuesOf(KIND, TYPES)) {
             String type = stored.key().member();
-            if (own.containsKey(type)) {
-                compare(view, type)
-                        .differences()
-                        .forEach(one -> all.add("in entity " + type + ", " + one));
-            } else if (!isRollback && !host.retired().contains(type)) {
+            if (!own.containsKey(type) && !hasRun && !host.retired().contains(type)) {
                 all.add(
                         "entity %s is missing: keep its name; if it was removed, add retire(\"%1$s\") to Entities"
                                 .formatted(type));
             }
         }
+        ProgramRecord rollout = ProgramRecord.in(view);
+        all.addAll(
+                rollout.unmet(
+                        declared(compared), type -> new ServiceVersions(view).isUsed(type, 1)));
+        all.addAll(rollout.passed(declared(compared)));
         all.addAll(differencesOfTasks(view));
-        return sentence("the cluster stores", all);
+        // samples would repeat most of these
+        return sentence(
+                "the cluster stores", all.isEmpty() ? host.differencesInSamples(hasRun) : all);
+    }
+
+    private static List<String> differencesIn(Map<String, ShapeComparison> compared) {
+        List<String> all = new ArrayList<>();
+        compared.forEach((type, one) ->
+                one.differences().forEach(what -> all.add("in entity " + type + ", " + what)));
+        return all;
+    }
+
+    private Map<String, ShapeComparison> compareAll(MetadataView view) {
+        Map<String, ShapeComparison> compared = new TreeMap<>();
+        own.keySet().forEach(type -> compared.put(type, compare(view, type)));
+        return compared;
+    }
+
+    private ProgramRecord.Program declared(Map<String, ShapeComparison> compared) {
+        ProgramRecord.Program program =
+                new ProgramRecord.Program(
+                        own.keySet(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+        host.types()
+                .forEach((name, type) -> {
+                    type.changes()
+                            .backfills()
+                            .forEach(one ->
+                                    program.steps()
+                                            .add(ProgramRecord.Step.backfill(name, one.name())));
+                    type.changes()
+                            .required()
+                            .forEach(one ->
+                                    program.required().add(ProgramRecord.Step.backfill(name, one)));
+                });
+        compared.forEach((type, one) -> {
+            one.retired()
+                    .forEach(path -> program.steps().add(ProgramRecord.Step.field(type, path)));
+            one.renamed()
+                    .forEach(path -> program.renamed().add(ProgramRecord.Step.field(type, path)));
+        });
+        return program;
+    }
+
+    /// The entry that must be applied before this node runs its program; null for none.
+    @Nullable MetadataEntry start(MetadataView view, NodeId node) {
+        ProgramRecord stored = ProgramRecord.in(view);
+        ProgramRecord next =
+                stored.started(
+                        node.value(), declared(compareAll(view)), ProgramRecord.membersIn(view));
+        return next.equals(stored) ? null : next.entryAfter(view);
+    }
+
+    /// The fields that a node's program retires, and that writes must still keep.
+    static List<ProgramRecord.Step> retiring(ProgramRecord rollout, NodeId node) {
+        return rollout.nodes().getOrDefault(node.value(), Collections.emptySortedSet()).stream()
+                .filter(step -> !step.isBackfill() && !rollout.dropped().contains(step))
+                .toList();
+    }
+
+    /// Adds the names of tasks.
+    void register(Tasks added) {
+        added.retired().forEach(name -> tasks.putIfAbsent(name, Shape.Status.RETIRED));
+        added.byName().keySet().forEach(name -> tasks.put(name, Shape.Status.USED));
+        recordedTasks.removeAll(added.byName().keySet());
     }
 
     /// Why this program must not run its tasks; empty if it may.
     String refusalOfTasks(MetadataView view) {
-        return sentence("the cluster stores", differencesOfTasks(view));
+        List<String> all = differencesOfTasks(view);
+        return sentence(
+                "the cluster stores", all.isEmpty() ? host.differencesInSamples(hasRun) : all);
     }
 
+    /// A program may register its tasks in several calls, or be rolled back. So a stored name is
+    /// missed only beside a new one.
     private List<String> differencesOfTasks(MetadataView view) {
-        return tasks.names().stream()
-                .filter(name -> !recordedTasks.contains(name))
-                .flatMap(name -> compareTask(view, name).differences().stream())
+        boolean hasNewName =
+                tasks.entrySet().stream()
+                        .anyMatch(one ->
+                                one.getValue() == Shape.Status.USED
+                                        && statusOf(view, one.getKey()) == null);
+        return view.registry().valuesOf(KIND, TASKS).stream()
+                .map(one -> one.key().member())
+                .filter(name ->
+                        hasNewName
+                                && !tasks.containsKey(name)
+                                && statusOf(view, name) == Shape.Status.USED)
+                .map(name ->
+                        ("task %s is missing: if its class was renamed, add alias(NewClass.class,"
+                             + " \"%1$s\") to Tasks; if it was removed, add retire(\"%1$s\");"
+                             + " register all tasks in one call")
+                                .formatted(name))
                 .toList();
     }
 
-    private ShapeComparison compareTask(MetadataView view, String name) {
-        return tasks.compare(
-                name, stored(view, keyOfTask(name)), view.topology().nodes().size() > 1);
+    private static Shape.@Nullable Status statusOf(MetadataView view, String task) {
+        RegistryValue stored = view.registry().value(new RegistryKey(KIND, TASKS, task));
+        return stored == null ? null : decode(stored.content()).status();
     }
 
-    private static String sentence(String source, List<String> all) {
+    /// The refusal for some differences; empty for none.
+    public static String sentence(String source, List<String> all) {
         return all.isEmpty()
                 ? ""
                 : "this program would misread what "
@@ -220,158 +304,100 @@ public final class ProgramShapes {
     }
 
     private ShapeComparison compare(MetadataView view, String type) {
-        return compare(view, type, new ServiceVersions(view).active(type));
-    }
-
-    /// Adds the type's shape to the entry that activates one of its versions, so that no data has a
-    /// part that the shape lacks.
-    MetadataEntry withShape(MetadataView view, String type, int version, MetadataEntry activation) {
-        Bytes content =
-                own.containsKey(type)
-                        ? nextContent(
-                                view,
-                                keyOf(type),
-                                compare(view, type, version),
-                                merged -> withWaiting(type, merged))
-                        : null;
-        return content == null
-                ? activation
-                : new MetadataEntry.Batch(
-                        List.of(
-                                activation,
-                                new ServiceVersions(view).replacement(keyOf(type), content)));
-    }
-
-    private ShapeComparison compare(MetadataView view, String type, int activeVersion) {
-        return new ShapeComparison(
+        return compare(
+                type,
                 stored(view, type),
+                ProgramRecord.in(view),
+                view.topology().nodes().size() > 1,
+                hasRun);
+    }
+
+    private ShapeComparison compare(
+            String type,
+            @Nullable Shape stored,
+            ProgramRecord rollout,
+            boolean isShared,
+            boolean isKnown) {
+        return new ShapeComparison(
+                stored,
                 Objects.requireNonNull(own.get(type)),
                 new ShapeComparison.Situation(
                         Objects.requireNonNull(host.types().get(type)).changes(),
-                        activeVersion,
-                        view.topology().nodes().size() > 1,
-                        isRollback));
+                        rollout.droppedIn(type),
+                        isShared,
+                        isKnown));
     }
 
-    /// The entries that store an accepted program: each type at its first use, and again when a
-    /// version of it is activated.
+    /// Adds the type's shape to the entry that records its first use, so that no data lacks one.
+    MetadataEntry withShape(MetadataView view, String type, MetadataEntry activation) {
+        MetadataEntry shape = own.containsKey(type) ? update(view, type) : null;
+        return shape == null ? activation : new MetadataEntry.Batch(List.of(activation, shape));
+    }
+
+    /// The entries that store an accepted program: each type from its first use on, and each task
+    /// when it is registered.
     List<MetadataEntry> updates(MetadataView view) {
         List<MetadataEntry> entries = new ArrayList<>();
         ServiceVersions versions = new ServiceVersions(view);
         for (String type : own.keySet()) {
-            int active = versions.active(type);
-            if (versions.isUsed(type, 1) && recorded.getOrDefault(type, 0) < active) {
-                Bytes content =
-                        nextContent(
-                                view,
-                                keyOf(type),
-                                compare(view, type),
-                                merged -> withWaiting(type, merged));
-                if (content == null) {
-                    recorded.put(type, active);
-                } else {
-                    entries.add(versions.replacement(keyOf(type), content));
-                }
+            if (versions.isUsed(type, 1) && !recorded.contains(type)) {
+                Optional.ofNullable(update(view, type))
+                        .ifPresentOrElse(entries::add, () -> recorded.add(type));
             }
         }
-        List<MetadataEntry> ofTasks = updatesOfTasks(view);
         List<Long> programs = programs(view);
         if (!programs.contains(digest) && (!recorded.isEmpty() || !entries.isEmpty())) {
             BytesWriter all = new BytesWriter();
             programs.subList(Math.max(0, programs.size() + 1 - PROGRAMS_MAX), programs.size())
                     .forEach(all::i64);
-            entries.addFirst(versions.replacement(PROGRAMS, all.i64(digest).finish()));
+            entries.add(versions.replacement(PROGRAMS, all.i64(digest).finish()));
         }
-        entries.addAll(ofTasks);
-        return entries;
-    }
-
-    /// A task is stored when it is registered: its first one may wait before the next poll.
-    private List<MetadataEntry> updatesOfTasks(MetadataView view) {
-        List<MetadataEntry> entries = new ArrayList<>();
-        for (String name : tasks.names()) {
-            if (!recordedTasks.contains(name)) {
-                RegistryKey key = keyOfTask(name);
-                ShapeComparison comparison = compareTask(view, name);
-                Bytes content =
-                        nextContent(
-                                view,
-                                key,
-                                comparison,
-                                merged -> tasks.remembered(name, merged, stored(view, key)));
-                if (content == null) {
-                    recordedTasks.add(name);
-                } else {
-                    entries.add(new ServiceVersions(view).replacement(key, content));
-                }
+        tasks.forEach((name, status) -> {
+            if (!recordedTasks.contains(name) && statusOf(view, name) != status) {
+                entries.add(
+                        versions.replacement(
+                                new RegistryKey(KIND, TASKS, name),
+                                encode(Shape.of("a task").with(status))));
+            } else {
+                recordedTasks.add(name);
             }
-        }
+        });
         return entries;
-    }
-
-    private Shape withWaiting(String type, Shape shape) {
-        SortedMap<String, Shape> parts = new TreeMap<>(shape.parts());
-        for (String message : waiting.getOrDefault(type, Set.of())) {
-            parts.computeIfPresent(
-                    "message " + message, (_, part) -> ShapeFacts.with(part, ShapeFacts.WAITS, ""));
-        }
-        return shape.with(parts);
     }
 
     /// Null if the stored shape stays.
-    private static @Nullable Bytes nextContent(
-            MetadataView view,
-            RegistryKey key,
-            ShapeComparison comparison,
-            UnaryOperator<Shape> additions) {
-        if (!comparison.differences().isEmpty()) {
-            return null; // a newer program has started since
-        }
-        Bytes plain = additions.apply(comparison.merged()).writeTo(new BytesWriter()).finish();
-        Bytes content = deflate(plain);
+    private @Nullable MetadataEntry update(MetadataView view, String type) {
+        Shape merged = compare(view, type).merged();
+        Bytes content = encode(merged);
         if (content.length() > RegistryValue.BYTES_MAX) {
-            plain = comparison.hashed().writeTo(new BytesWriter()).finish();
-            content = deflate(plain);
-        }
-        RegistryValue stored = view.registry().value(key);
-        if (stored != null && inflate(stored.content()).equals(plain)) {
-            return null;
+            SortedMap<String, Shape> names = new TreeMap<>(merged.parts());
+            names.replaceAll((_, part) -> Shape.of(Shape.UNKNOWN).as(part.role()));
+            content = encode(merged.with(names));
         }
         if (content.length() > RegistryValue.BYTES_MAX) {
             LOG.warn(
-                    "Shape of {} is not stored, because it has too many messages: later programs"
-                            + " are not checked",
-                    key.member());
+                    "Shape of {} is not stored, because it has too many messages: only its data is"
+                            + " checked",
+                    type);
             return null;
         }
-        return content;
+        Shape stored = stored(view, type);
+        return decode(content).equals(stored)
+                ? null
+                : new ServiceVersions(view).replacement(keyOf(type), content);
     }
 
     private static List<Long> programs(MetadataView view) {
         RegistryValue value = view.registry().value(PROGRAMS);
+        return digestsIn(value == null ? null : value.content());
+    }
+
+    private static List<Long> digestsIn(@Nullable Bytes stored) {
         List<Long> digests = new ArrayList<>();
-        for (BytesReader in = new BytesReader(value == null ? Bytes.EMPTY : value.content());
+        for (BytesReader in = new BytesReader(stored == null ? Bytes.EMPTY : stored);
                 in.hasMore(); ) {
             digests.add(in.i64());
         }
         return digests;
-    }
-
-    private static Bytes deflate(Bytes plain) {
-        try (InputStream in =
-                new DeflaterInputStream(new ByteArrayInputStream(plain.toByteArray()))) {
-            return Bytes.wrap(in.readAllBytes());
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-    }
-
-    private static Bytes inflate(Bytes stored) {
-        try (InputStream in =
-                new InflaterInputStream(new ByteArrayInputStream(stored.toByteArray()))) {
-            return Bytes.wrap(in.readAllBytes());
-        } catch (IOException damaged) {
-            throw new UncheckedIOException("a stored shape is damaged", damaged);
-        }
     }
 }

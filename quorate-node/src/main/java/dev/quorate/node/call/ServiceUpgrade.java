@@ -59,6 +59,9 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     /// After this time without group 0, handlers run although the program is not checked yet.
     private static final long UNCHECKED_NANOS = 10_000_000_000L;
 
+    /// After this time, the program is checked without the replicas that have not opened.
+    private static final long SAMPLES_NANOS = 5_000_000_000L;
+
     private static final long FIRST_WRITE_NANOS = 1_000_000_000;
 
     /// Refusals in a row after which the registry is taken to be full. Single ones are caused by an
@@ -86,11 +89,17 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     private long proposeAtNanos;
     private int refusals;
     private final @Nullable ProgramShapes shapes;
-    private final Set<Map.Entry<String, String>> waitingMessages = ConcurrentHashMap.newKeySet();
+    private final @Nullable EntityHost entities;
+
+    /// The fields that this program retires, and that its writes still keep (rule V6).
+    private volatile List<ProgramRecord.Step> retiring = List.of();
+
+    private final Set<String> writtenWhileRetiring = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> firstWrites = new ConcurrentHashMap<>();
     private final long startedNanos;
     // null until the program is checked; empty if it may run
     private volatile @Nullable String shapeRefusal;
+    private volatile boolean isCheckingTasks;
     private volatile boolean isHolding;
     private volatile boolean closed;
 
@@ -116,7 +125,8 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         noun = factory instanceof EntityHost ? "entity " : "service ";
         proposeAtNanos = scheduler.nanos();
         startedNanos = proposeAtNanos;
-        shapes = factory instanceof EntityHost host ? new ProgramShapes(host) : null;
+        entities = factory instanceof EntityHost host ? host : null;
+        shapes = entities == null ? null : new ProgramShapes(entities);
         shapeRefusal = shapes == null ? "" : null;
         if (factory instanceof EntityHost host) {
             host.runIn(new Context());
@@ -131,21 +141,22 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         }
 
         @Override
-        public void checkTasks(Tasks tasks) {
-            register(tasks);
+        public void register(Tasks tasks, Runnable registration) {
+            check(tasks, registration);
         }
 
         @Override
-        public boolean areTasksChecked() {
-            return "".equals(shapeRefusal);
+        public boolean isAccepted() {
+            return !isCheckingTasks && "".equals(shapeRefusal);
         }
 
         @Override
-        public void waits(String type, String message) {
-            // the lane must not wait for the lock
-            if (waitingMessages.add(Map.entry(type, message))) {
-                scheduler.after(0, () -> noteWaiting(type, message));
+        public boolean keepsRetiredFields(String type) {
+            boolean isRetiring = retiring.stream().anyMatch(step -> step.type().equals(type));
+            if (isRetiring) {
+                writtenWhileRetiring.add(type);
             }
+            return isRetiring || shapeRefusal == null;
         }
 
         @Override
@@ -176,19 +187,20 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     }
 
     /// Before the program's check, that check includes the tasks.
-    private synchronized void register(Tasks tasks) {
-        Objects.requireNonNull(shapes).register(tasks);
-        if ("".equals(shapeRefusal)) {
-            shapeRefusal = shapes.refusalOfTasks(zero.view());
+    private synchronized void check(Tasks tasks, Runnable registration) {
+        isCheckingTasks = true;
+        try {
+            registration.run();
+            Objects.requireNonNull(shapes).register(tasks);
+            if ("".equals(shapeRefusal)) {
+                shapeRefusal = shapes.refusalOfTasks(zero.view());
+            }
+        } finally {
+            isCheckingTasks = false;
         }
         if (!refusal().isEmpty()) {
             throw new StartRefused(refusal());
         }
-        pollSoon();
-    }
-
-    private synchronized void noteWaiting(String type, String message) {
-        Objects.requireNonNull(shapes).waits(type, message);
         pollSoon();
     }
 
@@ -217,19 +229,47 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         return Objects.requireNonNullElse(shapeRefusal, "");
     }
 
-    /// Checks the program once the view has its announcement, and so is newer than the start.
+    /// Checks the program once the view has its announcement, and so is newer than the start. It is
+    /// accepted when the [ProgramRecord] has its start.
     ///
     /// @return whether it may run
     private boolean checkShapes(MetadataView view) {
-        if (shapeRefusal == null
-                && shapes != null
-                && view.founded()
-                && (refusals >= REFUSALS_MAX || announcements(view).isEmpty())) {
+        if (shapes != null && isCheckDue(view)) {
             String refusal = shapes.refusal(view);
-            // that message is clearer, and its remedy the same
-            shapeRefusal = refusal.isEmpty() || trouble().isEmpty() ? refusal : trouble();
+            if (!refusal.isEmpty()) {
+                // that message is clearer, and its remedy the same
+                shapeRefusal = trouble().isEmpty() ? refusal : trouble();
+            } else if (shapes.start(view, self.node()) == null) {
+                retiring = ProgramShapes.retiring(ProgramRecord.in(view), self.node());
+                shapeRefusal = "";
+            }
         }
         return "".equals(shapeRefusal);
+    }
+
+    private boolean isCheckDue(MetadataView view) {
+        return shapeRefusal == null
+                && view.founded()
+                && (refusals >= REFUSALS_MAX || announcements(view).isEmpty())
+                && (Objects.requireNonNull(entities).hasAllSamples()
+                        || scheduler.nanos() - startedNanos >= SAMPLES_NANOS);
+    }
+
+    /// The entry that drops the retired fields of the types that were written, as far as all nodes
+    /// have retired them; null for none.
+    private @Nullable MetadataEntry dropping(MetadataView view) {
+        if (retiring.isEmpty()) {
+            return null;
+        }
+        ProgramRecord stored = ProgramRecord.in(view);
+        retiring = ProgramShapes.retiring(stored, self.node());
+        ProgramRecord next =
+                stored.dropping(
+                        retiring.stream()
+                                .filter(step -> writtenWhileRetiring.contains(step.type()))
+                                .toList(),
+                        ProgramRecord.membersIn(view));
+        return next.equals(stored) ? null : next.entryAfter(view);
     }
 
     public void close() {
@@ -399,11 +439,14 @@ public final class ServiceUpgrade implements ClientNode.Versions {
             // a full registry must not keep a version from its use
             entries.add(
                     shapes != null && refusals < REFUSALS_MAX && checkShapes(view)
-                            ? shapes.withShape(view, service, version, activation)
+                            ? shapes.withShape(view, service, activation)
                             : activation);
         });
         if (shapes != null && checkShapes(view)) {
             entries.addAll(shapes.updates(view));
+            Optional.ofNullable(dropping(view)).ifPresent(entries::add);
+        } else if (shapes != null && isCheckDue(view)) {
+            Optional.ofNullable(shapes.start(view, self.node())).ifPresent(entries::add);
         }
         boolean hasEntries = !closed && !entries.isEmpty();
         if (hasEntries && ClusterVersion.isServed(view.version())) {

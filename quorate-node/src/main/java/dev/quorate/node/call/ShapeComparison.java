@@ -4,60 +4,59 @@ import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityType;
 import dev.quorate.node.json.JsonShapes;
 import dev.quorate.node.json.Shape;
-import dev.quorate.node.json.ShapeFacts;
 import dev.quorate.types.Bytes;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Compares the shape of an entity's type with the stored one (ADR 97). Pure.
+/// Compares the shape of an entity's type with the stored one (rule V1). It refuses only what loses
+/// a stored name or its structure; whether values fit is left to the checks of the data. Pure.
 final class ShapeComparison {
-    private static final List<String> INTEGERS = List.of("byte", "short", "int", "long");
-    private static final List<String> BOXED_INTEGERS = List.of("Byte", "Short", "Integer", "Long");
+    private static final List<String> INTEGERS = List.of("Byte", "Short", "Integer", "Long");
+
+    /// Divides a kind into the use of a message, the structure, and what annotations add to that.
+    private static final Pattern FORM =
+            Pattern.compile(
+                    "(?s)(a (?:read|write) with |)(an object|a map|a list|a set|one of several|).*?"
+                            + "((?:, unwrapped|, named in | written as | at position ).*|)");
+
+    private static final Pattern ANY_KIND =
+            Pattern.compile(
+                    "\\?|a format of the application.*|the type that encloses.*|an Optional.*");
 
     /// What a comparison depends on, beside the shapes.
     ///
-    /// @param activeVersion of the type; later parts cannot be stored yet, and may still change
+    /// @param dropped the paths of the fields that the cluster no longer writes
     /// @param isShared whether the cluster has other nodes, which may run the earlier program
-    /// @param isRollback whether this program has run in the cluster before
+    /// @param hasRun whether this program has run in the cluster before (rule V6)
     record Situation(
-            EntityType.Changes changes, int activeVersion, boolean isShared, boolean isRollback) {}
+            EntityType.Changes changes, Set<String> dropped, boolean isShared, boolean hasRun) {}
 
     private final Situation situation;
-    private final Shape own;
-    private final Allowances allowances;
-    private final int storedVersion;
     private final List<String> differences = new ArrayList<>();
+    private final SortedSet<String> retired = new TreeSet<>();
+    private final SortedSet<String> renamed = new TreeSet<>();
     private final Shape merged;
-
-    /// Whether the present part is in a message, and whether such values wait in outboxes.
-    private boolean isInMessage;
-
-    private boolean waits;
 
     /// @param stored null if the cluster has none
     ShapeComparison(@Nullable Shape stored, Shape own, Situation situation) {
         this.situation = situation;
-        this.own = own;
-        storedVersion = stored == null ? 0 : stored.since();
-        allowances = new Allowances(situation.changes().allowed(), stored, own);
-        merged =
-                allowances
-                        .recordIn(stored == null ? active(own) : compare("", stored, own))
-                        .since(Math.max(storedVersion, situation.activeVersion()));
+        merged = compare("", Objects.requireNonNullElse(stored, Shape.of(own.kind())), own);
     }
 
-    /// The initial value in the former mapping, since a shape of 0.3.0 has that. If that mapping
-    /// cannot write it, 0.3.0 has not run the program.
+    /// The initial value in the former mapping, which stored shapes have, unless that mapping
+    /// cannot write it.
     private static Bytes initialOf(EntityType type) {
         Object initial = type.initial().get();
         try {
@@ -120,312 +119,160 @@ final class ShapeComparison {
         return differences;
     }
 
-    /// The shape to store, if there are no differences.
+    /// The paths of the stored fields that this program retires.
+    SortedSet<String> retired() {
+        return retired;
+    }
+
+    /// The stored paths that this program reads by an alias, and writes under another name.
+    SortedSet<String> renamed() {
+        return renamed;
+    }
+
+    /// The shape to store: all names that stored data may have.
     Shape merged() {
         return merged;
     }
 
-    /// In place of a [#merged] shape that is too large: the hashes of the value, collections and
-    /// messages.
-    Shape hashed() {
-        SortedMap<String, Shape> parts = new TreeMap<>(merged.parts());
-        parts.replaceAll((name, part) ->
-                !own.parts().containsKey(name) || part.role() == Shape.Role.FACT
-                        ? part
-                        : ShapeFacts.with(
-                                Shape.of(Shape.UNKNOWN).as(part.role()).since(part.since()),
-                                ShapeFacts.HASH,
-                                ShapeFacts.hashOf(Objects.requireNonNull(own.parts().get(name)))));
-        return merged.with(parts);
-    }
-
-    /// A shape without the parts that no stored data can have.
-    private Shape active(Shape own) {
-        SortedMap<String, Shape> parts = new TreeMap<>();
-        own.parts()
-                .forEach((name, part) -> {
-                    if (isActive(part)) {
-                        parts.put(name, active(part));
-                    }
-                });
-        putPending(own, parts, Set.of());
-        return own.with(parts);
-    }
-
-    /// @param stored the names of the fields that the stored shape has
-    private void putPending(Shape own, SortedMap<String, Shape> parts, Set<String> stored) {
-        ShapeFacts.partsOf(own)
-                .forEach((name, part) -> {
-                    if (part.role() == Shape.Role.FIELD
-                            && part.since() > situation.activeVersion()
-                            && !stored.contains(name)) {
-                        parts.put(ShapeFacts.PENDING + name, FactComparison.pending(part));
-                    }
-                });
-    }
-
-    private boolean isActive(Shape part) {
-        return part.since() <= situation.activeVersion() && part.status() != Shape.Status.RETIRED;
-    }
-
     private Shape compare(String path, Shape stored, Shape own) {
-        if (allowances.admit(path) || allowances.admitGenerated(path, stored, own)) {
-            return active(own);
-        }
-        if (stored.kind().equals(Shape.UNKNOWN) || own.kind().equals(Shape.UNKNOWN)) {
-            return compareHashes(path, stored, own);
-        }
-        // after a rollback, a number that does not fit fails its calls
-        if (situation.isRollback() && widens(own.kind(), stored.kind())) {
-            return stored;
-        }
-        if (!own.kind().equals(stored.kind()) && !widens(stored.kind(), own.kind())) {
+        if (!reads(path, stored, own)) {
             differ(
                     path,
                     "was %s, and is %s now".formatted(stored.kind(), own.kind()),
-                    own.role() == Shape.Role.FIELD
-                            ? "keep it, and add another field with @Since"
-                            : "keep it as it was");
+                    "keep it as it was");
+            return situation.hasRun() ? stored : own;
+        }
+        if (own.kind().equals(Shape.UNKNOWN)) {
             return stored;
         }
-        boolean wasInMessage = isInMessage;
-        boolean waited = waits;
-        isInMessage |= own.role() == Shape.Role.MESSAGE;
-        waits |= stored.parts().containsKey(ShapeFacts.WAITS);
-        FactComparison facts = new FactComparison(stored, own);
-        facts.check((what, remedy) -> differ(path, what, remedy));
-        if (isStored()) {
-            facts.checkCode((what, remedy) -> differ(path, what, remedy));
+        // the parts of an enum that becomes a text, for example, mean nothing to that
+        if (!structureOf(stored).equals(structureOf(own))) {
+            return situation.hasRun() ? stored : own;
         }
-        SortedMap<String, Shape> parts = facts.merged(this::isActive);
-        SortedMap<String, Shape> more = new TreeMap<>();
-        // a part stays where the stored shapes of 0.3.0 have it
-        compareParts(path, facts)
-                .forEach((name, part) ->
-                        (own.parts().containsKey(name)
-                                                || (stored.parts().containsKey(name)
-                                                        && !ShapeFacts.moreOf(own)
-                                                                .containsKey(name))
-                                        ? parts
-                                        : more)
-                                .put(name, part));
-        putPending(own, parts, ShapeFacts.partsOf(stored).keySet());
-        ShapeFacts.putMore(parts, more);
-        isInMessage = wasInMessage;
-        waits = waited;
-        return own.with(parts);
-    }
-
-    /// Of a part beyond the limits of a shape, only an equal one is known to be safe.
-    private Shape compareHashes(String path, Shape stored, Shape own) {
-        String before = ShapeFacts.in(stored, ShapeFacts.HASH);
-        String now = ShapeFacts.in(own, ShapeFacts.HASH);
-        boolean wasExamined = before != null || stored.parts().containsKey(ShapeFacts.FORMAT);
-        if (wasExamined
-                && (before == null || !before.equals(now == null ? ShapeFacts.hashOf(own) : now))) {
-            differ(
-                    path,
-                    "has changed, and is too large or too deep for a comparison",
-                    "keep it as it was");
-        }
-        return stored.kind().equals(Shape.UNKNOWN) ? active(own) : stored;
-    }
-
-    private SortedMap<String, Shape> compareParts(String path, FactComparison both) {
-        SortedMap<String, Shape> ownParts = ShapeFacts.partsOf(both.own());
-        SortedMap<String, Shape> parts = new TreeMap<>();
-        Set<String> matched = new HashSet<>();
-        ShapeFacts.partsOf(both.stored())
+        SortedMap<String, Shape> parts = new TreeMap<>(own.parts());
+        parts.values().removeIf(part -> part.status() == Shape.Status.RETIRED);
+        stored.parts()
                 .forEach((name, part) -> {
-                    String ownName = nameIn(ownParts, name);
-                    Shape next = ownParts.get(ownName);
-                    matched.add(ownName);
-                    if (!ownName.equals(name)
-                            && part.role() != Shape.Role.MESSAGE
-                            && situation.isShared()) {
-                        differ(
-                                join(path, name),
-                                "is renamed, and other nodes do not know its new name",
-                                "keep its stored name with @JsonProperty(\"%s\")".formatted(name));
-                    }
-                    Shape kept =
-                            next == null
-                                    ? missing(join(path, name), part)
-                                    : follow(join(path, name), part, next);
+                    Shape kept = follow(join(path, name), name, part, own);
                     if (kept != null) {
-                        parts.put(ownName, kept);
+                        parts.put(name, kept);
                     }
                 });
-        ownParts.forEach((name, part) -> {
-            if (matched.contains(name)) {
-                return;
-            }
-            Shape pending = both.stored().parts().get(ShapeFacts.PENDING + name);
-            if (pending != null) {
-                comparePending(join(path, name), new FactComparison(pending, part));
-            } else if (both.areStored() && isStored()) {
-                requireDefault(join(path, name), part);
-            }
-            // the same program has these parts under 0.3.0, whose shapes lack them
-            if (isActive(part)
-                    && (both.areStored() || !ShapeFacts.moreOf(both.own()).containsKey(name))) {
-                added(join(path, name), part);
-            }
-            if (isActive(part)) {
-                parts.put(
-                        name,
-                        part.role() == Shape.Role.FIELD
-                                ? ShapeFacts.with(active(part), ShapeFacts.OMITTED, "")
-                                : active(part));
-            }
-        });
-        return parts;
+        return (situation.hasRun() ? stored : own).with(parts);
     }
 
-    /// Whether values of the present part outlive a call.
-    private boolean isStored() {
-        return !isInMessage || waits;
+    private static String structureOf(Shape shape) {
+        return shape.kind()
+                .replaceFirst("(?s)(, unwrapped| written as | at position ).*", "")
+                .replace("a set", "a list");
     }
 
-    /// A constructor may derive the value of an absent field, which shows as its conversion.
-    private void comparePending(String path, FactComparison both) {
-        int known = differences.size();
-        both.checkDefault((what, remedy) -> differ(path, what, remedy));
-        if (differences.size() == known && isStored()) {
-            both.checkCode((what, remedy) -> differ(path, what, remedy));
+    /// Whether a kind may read what another one has stored.
+    private static boolean reads(String path, Shape stored, Shape own) {
+        String before = stored.kind();
+        String now = own.kind();
+        if (before.equals(now)
+                || ANY_KIND.matcher(before).matches()
+                || ANY_KIND.matcher(now).matches()) {
+            return true;
         }
-    }
-
-    private void requireDefault(String path, Shape added) {
-        String value = Objects.requireNonNullElse(ShapeFacts.in(added, ShapeFacts.DEFAULT), "");
-        if (value.equals(ShapeFacts.REFUSED)) {
-            differ(
-                    path,
-                    "is new, and its class refuses the stored data, which lacks it",
-                    "give it a default, or accept null");
-        } else if (value.endsWith(ShapeFacts.VARIES)
-                || String.valueOf(ShapeFacts.in(added, ShapeFacts.DEFAULT_CODE))
-                        .endsWith(ShapeFacts.VARIES)) {
-            differ(
-                    path,
-                    "is new, and stored data would get another default at each read",
-                    "make its default a constant, or null");
+        // keys and initial values are not read back
+        if (path.matches("(?s)collection [^.]*\\.key(\\..*)?")) {
+            return INTEGERS.contains(before) && INTEGERS.indexOf(now) > INTEGERS.indexOf(before);
         }
+        if (own.role() == Shape.Role.FACT) {
+            return before.equals("null") && now.equals("[]");
+        }
+        return formOf(before).equals(formOf(now))
+                || formOf(before).replace("a set", "a list").equals(formOf(now));
     }
 
-    private static boolean widens(String stored, String own) {
-        return Stream.of(INTEGERS, BOXED_INTEGERS)
-                .anyMatch(kinds ->
-                        kinds.contains(stored) && kinds.indexOf(own) > kinds.indexOf(stored));
-    }
-
-    /// The name of the part that reads what was stored under a name.
-    private static String nameIn(Map<String, Shape> own, String stored) {
-        return own.containsKey(stored)
-                ? stored
-                : own.entrySet().stream()
-                        .filter(part -> part.getValue().aliases().contains(stored))
-                        .map(Map.Entry::getKey)
-                        .findFirst()
-                        .orElse(stored);
+    private static String formOf(String kind) {
+        Matcher parts = FORM.matcher(kind);
+        return parts.matches() ? parts.group(1) + parts.group(2) + parts.group(3) : kind;
     }
 
     private static String join(String path, String name) {
-        return path.isEmpty() || name.startsWith("[") || name.startsWith("(")
-                ? path + name
-                : path + "." + name;
-    }
-
-    /// A field is deprecated before it is retired, so that no node still relies on it.
-    private Shape follow(String path, Shape stored, Shape own) {
-        if (own.status() == Shape.Status.RETIRED) {
-            if (stored.status() == Shape.Status.USED && situation.isShared()) {
-                differ(
-                        path,
-                        "is dropped while other nodes may still read it",
-                        "first deploy a program that marks it @Deprecated and does not rely on it");
-            }
-            if (stored.status() != Shape.Status.RETIRED
-                    && FactComparison.isCompared(stored)
-                    && isStored()) {
-                differ(path, "is dropped from equals, " + FactComparison.MERGES, "keep the field");
-            }
-            return stored.with(Shape.Status.RETIRED);
-        }
-        if (stored.status() == Shape.Status.RETIRED && !allowances.admit(path)) {
-            if (own.status() == Shape.Status.USED) {
-                differ(
-                        path,
-                        "was retired, so entities written since then lack it",
-                        "run the program that has retired it, or give the field a new name");
-            }
-            return stored;
-        }
-        return compare(path, stored, own);
+        return path.isEmpty() || name.startsWith("[") ? path + name : path + "." + name;
     }
 
     /// @return what stays in the stored shape; null for nothing
-    private @Nullable Shape missing(String path, Shape stored) {
-        if (allowances.admit(path)) {
-            return null;
+    private @Nullable Shape follow(String path, String name, Shape stored, Shape container) {
+        Shape own = container.parts().get(name);
+        boolean isDropped =
+                stored.status() == Shape.Status.RETIRED || situation.dropped().contains(path);
+        if (own == null) {
+            return missing(path, name, stored, container, isDropped);
         }
-        // an older program fails the tasks that use a later field, and so misreads none
-        if (situation.isRollback() && stored.since() > situation.activeVersion()) {
+        if (own.status() == Shape.Status.RETIRED) {
+            if (!isDropped) {
+                retired.add(path);
+            }
             return stored;
         }
-        String name =
-                path.substring(Math.max(path.lastIndexOf('.'), path.indexOf(' ')) + 1)
-                        .replaceFirst("(.*\\()?(.*)\\)$", "$2");
-        boolean isGivenUp =
-                situation.isRollback()
-                        || situation
-                                .changes()
-                                .retired()
-                                .contains(path.substring(path.indexOf(' ') + 1));
-        String remedy =
-                switch (stored.role()) {
-                    case FACT -> "";
-                    case MESSAGE ->
-                            isGivenUp
-                                    ? ""
-                                    : "if its class was renamed, add alias(NewClass.class, \"%s\");"
-                                            + " if it was removed, add retire(\"%1$s\")";
-                    case COLLECTION ->
-                            isGivenUp ? "" : "keep the name; if it was removed, add retire(\"%s\")";
-                    case FIELD ->
-                            "if it was renamed, keep its stored name with @JsonProperty(\"%s\"); to"
-                                    + " remove it, mark it @Deprecated in one deployment, and add"
-                                    + " @JsonIgnoreProperties(\"%1$s\") to its class in the next";
-                    case ALTERNATIVE, CONTENT -> "keep \"%s\", because stored data may have it";
-                };
-        if (!remedy.isEmpty()) {
-            differ(path, "is missing", remedy.formatted(name));
+        if (isDropped && own.status() == Shape.Status.USED) {
+            differences.add(
+                    path
+                            + " was retired, so entities written since then lack it: run the"
+                            + " program that has retired it, or give the field a new name");
         }
-        return stored.role() == Shape.Role.MESSAGE || stored.role() == Shape.Role.FACT
-                ? null
-                : stored;
+        return isDropped ? stored : compare(path, stored, own);
     }
 
-    /// An addition needs a new version, so that it is not stored before all nodes can read it.
-    private void added(String path, Shape own) {
-        boolean isData = own.role() == Shape.Role.FIELD || own.role() == Shape.Role.ALTERNATIVE;
-        String remedy =
-                "mark it with @Since(%d)"
-                        .formatted(Math.max(storedVersion, situation.activeVersion()) + 1);
-        if (waits && own.role() == Shape.Role.FIELD && own.since() <= storedVersion) {
-            differ(
-                    path,
-                    "is new, and would be null or 0 in those that wait in outboxes",
-                    "let the handler expect that, and " + remedy);
-        } else if (isData && situation.isShared() && own.since() <= storedVersion) {
-            differ(path, "is new, and other nodes may not know it", remedy);
+    private @Nullable Shape missing(
+            String path, String name, Shape stored, Shape container, boolean isDropped) {
+        if (container.parts().values().stream().anyMatch(part -> part.aliases().contains(name))) {
+            if (situation.isShared() && !isDropped) {
+                differ(
+                        path,
+                        "is renamed, and other nodes do not know its new name",
+                        "keep its stored name with @JsonProperty(\"%s\")".formatted(name));
+            }
+            renamed.add(path);
+            return stored;
         }
+        String own = name.substring(name.indexOf(' ') + 1);
+        boolean isRetired = situation.changes().retired().contains(own);
+        String remedy =
+                switch (stored.role()) {
+                    case FACT, CONTENT -> "";
+                    case MESSAGE ->
+                            isRetired || stored.kind().startsWith("a read")
+                                    ? ""
+                                    : "if its class was renamed, add alias(NewClass.class, \"%s\"); if it was removed, add retire(\"%1$s\")"
+                                            .formatted(own);
+                    case COLLECTION ->
+                            isRetired
+                                    ? ""
+                                    : "keep the name; if it was removed, add retire(\"%s\")"
+                                            .formatted(own);
+                    case FIELD ->
+                            "if it was renamed, keep its stored name with @JsonProperty(\"%s\"); if it was removed, add @JsonIgnoreProperties(\"%1$s\") to its class"
+                                    .formatted(name);
+                    case ALTERNATIVE ->
+                            "keep \"%s\", because stored data may have it".formatted(name);
+                };
+        if (!remedy.isEmpty()) {
+            differ(path, "is missing", remedy);
+        }
+        boolean isForgotten =
+                isAllowed(path) || (remedy.isEmpty() && stored.role() != Shape.Role.COLLECTION);
+        return isForgotten && !situation.hasRun() ? null : stored;
+    }
+
+    /// An initial value is allowed to change as a whole, too.
+    private boolean isAllowed(String path) {
+        return situation.changes().allowed().stream()
+                .anyMatch(one ->
+                        one.equals(path)
+                                || (one.startsWith("initial") && path.startsWith(one + ".")));
     }
 
     private void differ(String path, String what, String remedy) {
-        if (!allowances.admit(path)) {
+        if (!situation.hasRun() && !isAllowed(path)) {
             differences.add(
-                    "%s %s: %s (%s)".formatted(path, what, remedy, allowances.offerFor(path)));
+                    "%s %s: %s (or add allowChange(\"%1$s\") if the change is meant)"
+                            .formatted(path, what, remedy));
         }
     }
 }

@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// The files of one node: `quorate.toml`, `catalog`, `lives`, `founding`, `joining`, `left`,
-/// `recovery`, `replicas`, `tls/`, `journal/`, `metadata`, `snapshots/`, `states/`, `data/` and
-/// `indexes/`.
+/// `recovery`, `replicas`, `tls/`, `journal/`, `metadata`, `snapshots/`, `states/`, `data/`,
+/// `indexes/` and `samples`.
 ///
 /// Decides whether the node restarts, founds, joins or must not start (rule R22). The order of the
 /// steps ensures that the next start can decide correctly after a crash at any point:
@@ -220,6 +220,11 @@ public final class NodeDirectory {
     /// Directory for the indexes of entities, which the node rebuilds if they are missing.
     public Path indexes() {
         return root.resolve("indexes");
+    }
+
+    /// File with the digests of some stored values, which the next program must read alike.
+    public Path samples() {
+        return root.resolve("samples");
     }
 
     /// Whether the directory contains no files of a node.

@@ -32,6 +32,7 @@ final class HandlerProblems {
         timers.values().forEach(one -> all.add(failing(one)));
         all.addAll(OutboxProblems.of(evidence));
         all.addAll(TableProblems.of(evidence));
+        all.addAll(ProgramProblems.of(evidence));
         List<NodeId> replaying =
                 evidence.reports().stream()
                         .filter(report ->

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.util.ClassUtil;
@@ -13,6 +14,7 @@ import dev.quorate.api.StateMachine.SnapshotWriter;
 import dev.quorate.mapping.MappedClass;
 import dev.quorate.mapping.RenamedFields;
 import dev.quorate.mapping.ValueComparison;
+import dev.quorate.mapping.jackson2.CompositeKeys;
 import dev.quorate.message.JsonSurrogates;
 import dev.quorate.olddata.PastFeature;
 import dev.quorate.service.Codec;
@@ -22,6 +24,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
@@ -55,6 +59,9 @@ record JsonCodec<T extends @Nullable Object>(
     /// An attribute of the readers of [#withoutTruncation].
     private static final Object WHOLE_NUMBERS = new Object();
 
+    /// An attribute of readers that skip the fields which their classes lack.
+    static final Object SKIPS_UNKNOWN = new Object();
+
     /// An attribute of the readers of replies: the [MappedClass.Source] for [RenamedFields].
     static final Object REPLY_CLASSES = new Object();
 
@@ -62,7 +69,29 @@ record JsonCodec<T extends @Nullable Object>(
     ///
     /// @param format see [Codec#format]
     /// @param content writes only the properties that are in use
-    record Evolution(SinceVersions versions, long format, ObjectWriter content) {}
+    /// @param beans the classes that [#fieldsOf] has described
+    record Evolution(
+            SinceVersions versions,
+            long format,
+            ObjectWriter content,
+            Map<Class<?>, Optional<BeanFields>> beans) {}
+
+    ObjectMapper mapper() {
+        return (ObjectMapper) reader.getAttributes().getAttribute(CompositeKeys.MAPPER);
+    }
+
+    Optional<BeanFields> fieldsOf(Class<?> type) {
+        return evolution.beans().computeIfAbsent(type, _ -> BeanFields.of(mapper(), type));
+    }
+
+    /// Like [#decode], also if the JSON has fields that the classes lack.
+    T decodeWithoutUnknown(Bytes encoded) {
+        try {
+            return decode(encoded);
+        } catch (UnknownField _) {
+            return withReader(SKIPS_UNKNOWN, exactness).decode(encoded);
+        }
+    }
 
     @Override
     public Bytes encode(T value) {
@@ -270,22 +299,17 @@ record JsonCodec<T extends @Nullable Object>(
 
     @Override
     public Codec<T> withAnyText() {
-        return new JsonCodec<T>(
-                reader.withAttribute(ANY_TEXT, true),
-                writer,
-                evolution,
-                older,
-                stricter,
-                marks,
-                values,
-                fallback,
-                exactness.with(Codec::withAnyText));
+        return withReader(ANY_TEXT, exactness.with(Codec::withAnyText));
     }
 
     @Override
     public Codec<T> withoutTruncation() {
+        return withReader(WHOLE_NUMBERS, exactness.with(Codec::withoutTruncation));
+    }
+
+    private Codec<T> withReader(Object attribute, Exactness<T> checks) {
         return new JsonCodec<T>(
-                reader.withAttribute(WHOLE_NUMBERS, true),
+                reader.withAttribute(attribute, true),
                 writer,
                 evolution,
                 older,
@@ -293,7 +317,7 @@ record JsonCodec<T extends @Nullable Object>(
                 marks,
                 values,
                 fallback,
-                exactness.with(Codec::withoutTruncation));
+                checks);
     }
 
     @Override

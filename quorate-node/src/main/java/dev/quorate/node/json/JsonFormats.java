@@ -52,8 +52,7 @@ public final class JsonFormats {
         REPLY,
         /// States; without limits, and maps keep their kind of order.
         STATE,
-        /// Everything of entities; sets and maps are sorted, unless their declared type has an
-        /// order.
+        /// Everything of entities; sets and maps without an order of their own are sorted.
         ROW
     }
 
@@ -149,7 +148,8 @@ public final class JsonFormats {
                 new JsonCodec.Evolution(
                         new SinceVersions(mapper, check.version()),
                         use == Use.STATE ? check.retiredFields() : check.writtenFields(),
-                        writer(content, type));
+                        writer(content, type),
+                        new ConcurrentHashMap<>());
         if (use == Use.ROW) {
             return rowCodec(mapper, content, type, check, versions, exactness);
         }
@@ -231,9 +231,11 @@ public final class JsonFormats {
                 writer(exact, type)
                         .withAttribute(
                                 SortingWriter.Scope.class,
-                                SortingWriter.declaresOrder(type)
-                                        ? SortingWriter.Scope.PROPERTIES
-                                        : SortingWriter.Scope.ALL);
+                                isExact
+                                        ? SortingWriter.Scope.UNORDERED
+                                        : SortingWriter.declaresOrder(type)
+                                                ? SortingWriter.Scope.PROPERTIES
+                                                : SortingWriter.Scope.ALL);
         ValueCheck values = ValueCheck.of(plain, check.hasBeans(), /* findsShared= */ false);
         Function<ObjectMapper, ObjectReader> readers =
                 mapper ->

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /// How a type is stored, without the names of its classes: what a later program must be able to
 /// read. Immutable.
 ///
-/// @param kind such as `long` or `an object`; shapes of different kinds misread each other's data
+/// @param kind such as `long` or `an object`
 /// @param since the version of the entity's type that has added it
 /// @param aliases its former names; they are not stored
 /// @param parts by their stored names
@@ -86,7 +86,7 @@ public record Shape(
         return out;
     }
 
-    /// Reads what [#writeTo] wrote.
+    /// Reads what [#writeTo] wrote, without the facts about code that 0.4.0 has stored.
     public static Shape read(BytesReader in) {
         String kind = in.text();
         Role role = in.choice(List.of(Role.values()));
@@ -96,6 +96,7 @@ public record Shape(
         for (int left = in.count(1); left > 0; left--) {
             parts.put(in.text(), read(in));
         }
+        parts.keySet().removeIf(name -> name.startsWith("\0"));
         return new Shape(kind, role, status, since, List.of(), parts);
     }
 }

@@ -35,6 +35,11 @@ final class SortingWriter extends ContainerSerializer<Object> implements Context
     /// The narrowest scope in which this value is sorted even if it has an order; null for none.
     private final @Nullable Scope sortedFrom;
 
+    /// The elements of a collection whose order means nothing.
+    static final class SortedElements extends ArrayList<Object> {
+        private static final long serialVersionUID = 1L;
+    }
+
     /// What is sorted; each includes those before it.
     enum Scope {
         /// Collections without an order, such as hash sets.
@@ -83,7 +88,8 @@ final class SortingWriter extends ContainerSerializer<Object> implements Context
     /// In their natural order if they are plain values of one class, and else by their JSON.
     private static List<Object> order(Collection<?> elements, SerializerProvider provider)
             throws IOException {
-        List<Object> order = new ArrayList<>(elements);
+        List<Object> order = new SortedElements();
+        order.addAll(elements);
         Object first = order.getFirst();
         if ((first instanceof String || first instanceof Long || first instanceof Integer)
                 && order.stream().allMatch(first.getClass()::isInstance)) {

@@ -45,7 +45,9 @@ final class UnknownFieldHandler extends DeserializationProblemHandler {
             String name)
             throws IOException {
         Class<?> type = ReportedFields.classOf(reader, bean, context);
-        if (logged.contains(type) || written.computeIfAbsent(type, this::namesOf).test(name)) {
+        if (context.getAttribute(JsonCodec.SKIPS_UNKNOWN) != null
+                || logged.contains(type)
+                || written.computeIfAbsent(type, this::namesOf).test(name)) {
             return false;
         }
         if (isEmpty(context.readTree(in))) {

@@ -143,6 +143,7 @@ final class LoaderClaim {
         } catch (WholeState.Failed other) {
             throw new NewerSource(String.valueOf(other.getMessage()));
         }
+        restore.adopt(manifest.shapes());
         long endNanos = host.scheduler().nanos() + timing.takeover().toNanos();
         for (String inactive = restore.activate(manifest.entityVersions());
                 !inactive.isEmpty();

@@ -3,16 +3,17 @@ package dev.quorate.node.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Sorted;
 import dev.quorate.message.Write;
 import dev.quorate.node.json.Shape;
-import dev.quorate.service.Since;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -35,8 +36,6 @@ class ShapeComparisonTest {
 
     record Unmarked(int balance, String owner, long stars) {}
 
-    record Marked(int balance, String owner, @Since(2) long stars) {}
-
     @SuppressWarnings("deprecation") // javac notes that it has no effect on the parameter
     record Outdated(int balance, @Deprecated String owner) {}
 
@@ -55,6 +54,7 @@ class ShapeComparisonTest {
 
     private Shape stored;
     private boolean isRollback;
+    private Set<String> dropped = Set.of();
 
     private static <S> Entity<S> account(S initial) {
         return Entity.of("account", initial);
@@ -67,7 +67,10 @@ class ShapeComparisonTest {
                         stored,
                         ShapeComparison.shapeOf(program.type()),
                         new ShapeComparison.Situation(
-                                program.type().changes(), 1, /* isShared= */ true, isRollback));
+                                program.type().changes(),
+                                dropped,
+                                /* isShared= */ true,
+                                isRollback));
         if (comparison.differences().isEmpty()) {
             stored =
                     Shape.read(
@@ -87,46 +90,50 @@ class ShapeComparisonTest {
         assertThat(start(account(new KeptName(0, null)))).isEmpty();
     }
 
+    record Listed(List<Long> balance, String owner) {}
+
     @Test
-    void aFieldMayOnlyWiden() {
+    void aScalarMayChangeItsClassButNotItsStructure() {
         assertThat(start(FIRST)).isEmpty();
-        assertThat(start(account(new Retyped(null, null)))).contains("value.balance was int");
         assertThat(start(account(new Wider(0, null)))).isEmpty();
-        assertThat(start(FIRST)).contains("value.balance was long");
-        assertThat(start(FIRST.allowChange("value.balance"))).isEmpty();
+        assertThat(start(account(new Retyped(null, null)).allowChange("initial.balance")))
+                .isEmpty();
+        assertThat(start(account(new Listed(null, null))))
+                .contains("value.balance was String, and is a list");
     }
 
     @Test
-    void anAllowanceIsUsedUpByItsChange() {
-        Entity<?> second = account(new Retyped(null, null)).allowChange("value.balance");
-        Entity<?> third = account(new Wider(0, null)).allowChange("value.balance");
+    void anAllowanceCoversOnlyItsPath() {
         assertThat(start(FIRST)).isEmpty();
-        assertThat(start(second.allowChange("initial"))).isEmpty();
-        assertThat(start(second)).isEmpty();
-        assertThat(start(third)).contains("value.balance was String", "\"value.balance#2\"");
-
-        third = third.allowChange("value.balance#2").allowChange("initial#2");
-        assertThat(start(third)).isEmpty();
-        assertThat(start(third)).isEmpty();
-        assertThat(start(FIRST.allowChange("value.balance").allowChange("value.balance#2")))
-                .contains("\"value.balance#3\"");
-    }
-
-    @Test
-    void aProgramWithAnAllowanceReturnsInARollback() {
-        Entity<?> first = account(new Wider(0, null)).allowChange("value.balance");
-        Entity<?> second = FIRST.allowChange("value.balance").allowChange("value.balance#2");
-        Entity<?> marked = account(new Marked(0, null, 0)).allowChange("value.balance#2");
-        for (Entity<?> program : List.of(first, second, first, second, marked, second)) {
-            assertThat(start(program)).isEmpty();
-        }
-    }
-
-    @Test
-    void anAllowanceThatAdmittedNothingIsUsedUpToo() {
-        assertThat(start(FIRST.allowChange("value"))).isEmpty();
         assertThat(start(account(new Renamed(0, null)).allowChange("value")))
                 .contains("value.balance is missing");
+        assertThat(start(account(new Renamed(0, null)).allowChange("value.balance#2"))).isEmpty();
+    }
+
+    enum Stage {
+        NEW,
+        PAID
+    }
+
+    enum LaterStage {
+        NEW,
+        CANCELLED,
+        PAID
+    }
+
+    record Numbered(@JsonFormat(shape = JsonFormat.Shape.NUMBER) Stage stage) {}
+
+    record Named(Stage stage) {}
+
+    record Extended(LaterStage stage) {}
+
+    @Test
+    void constantsAndFormatsStay() {
+        assertThat(start(account(new Named(null)))).isEmpty();
+        assertThat(start(account(new Numbered(null))))
+                .contains("value.stage was an enum, and is an enum written as NUMBER");
+        assertThat(start(account(new Extended(null)))).isEmpty();
+        assertThat(start(account(new Named(null)))).contains("value.stage.CANCELLED is missing");
     }
 
     @Test
@@ -135,25 +142,27 @@ class ShapeComparisonTest {
             Account initial = new Account(0, new UUID(i, i).toString());
             assertThat(start(account(initial).allowChange("initial.owner"))).isEmpty();
         }
-        assertThat(start(account(new Account(0, "ada")).allowChange("initial.owner")))
-                .contains("\"initial.owner#2\"");
     }
 
     @Test
-    void aNewFieldNeedsAVersionAndMayBeWithdrawnBeforeItsUse() {
+    void aNewFieldStaysKnownThroughARollback() {
         assertThat(start(FIRST)).isEmpty();
-        assertThat(start(account(new Unmarked(0, null, 0)))).contains("value.stars", "@Since(2)");
-        assertThat(start(account(new Marked(0, null, 0)))).isEmpty();
+        assertThat(start(account(new Unmarked(0, null, 0)))).isEmpty();
+        isRollback = true;
         assertThat(start(FIRST)).isEmpty();
+        isRollback = false;
+        assertThat(start(account(new Wider(0, null)))).contains("value.stars is missing");
     }
 
     @Test
-    void aFieldIsDeprecatedBeforeItIsRemoved() {
+    void aRetiredFieldReturnsUntilItIsDropped() {
         assertThat(start(FIRST)).isEmpty();
-        assertThat(start(account(new Removed(0)))).contains("value.owner", "@Deprecated");
-        assertThat(start(account(new Outdated(0, null)))).isEmpty();
         assertThat(start(account(new Removed(0)))).isEmpty();
+        isRollback = true;
+        assertThat(start(FIRST)).isEmpty();
+        dropped = Set.of("value.owner");
         assertThat(start(FIRST)).contains("value.owner was retired");
+        assertThat(start(account(new Outdated(0, null)))).isEmpty();
     }
 
     @Test

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.module.kotlin.KotlinModule;
+import dev.quorate.api.UnknownCommand;
 import dev.quorate.entity.Entity;
-import dev.quorate.node.call.ProgramStarts;
+import dev.quorate.entity.EntityException;
+import dev.quorate.entity.StoredType;
+import dev.quorate.node.json.JsonShapes;
+import dev.quorate.node.json.Shape;
+import dev.quorate.types.Bytes;
 import java.io.InputStream;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
@@ -23,11 +28,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Changes of constructors, accessors, `equals` and `compareTo`. A case in the resources begins
-/// with `# name: outcome`, where the outcome is `starts` or a part of the refusal. In its source,
-/// `«a¦b»` is `a` in the first release and `b` in the second.
+/// Changes of constructors, accessors, defaults, `equals` and `compareTo`, on stored values. A case
+/// in the resources begins with `# name: starts` or `# name: refused`. In its source, `«a¦b»` is
+/// `a` in the first release and `b` in the second.
 class ChangedCodeTest {
     private static final String VARIANTS = "«([^¦]*)¦([^»]*)»";
+
+    private static final int VALUES = 200;
 
     @TempDir Path directory;
 
@@ -64,18 +71,38 @@ class ChangedCodeTest {
             for (int i = 0; i < titles.size(); i++) {
                 Entity<?> first = define(classes.loadClass("c" + i + "r1.Value"), isKotlin);
                 Entity<?> second = define(classes.loadClass("c" + i + "r2.Value"), isKotlin);
-                String expected = titles.get(i).split(": ", 2)[1];
-                String found = String.join("; ", ProgramStarts.differences(first, second));
-                if (expected.equals("starts") ? !found.isEmpty() : !found.contains(expected)) {
-                    faults.add(titles.get(i) + ", but found [" + found + "]\n");
+                boolean isHarmless = titles.get(i).endsWith(": starts");
+                Deployment deployment =
+                        new Deployment(first, valuesOf(first, isHarmless ? second : first));
+                String found = deployment.refusalOf(second);
+                if (isHarmless != found.isEmpty() || deployment.stored.size() < VALUES / 10) {
+                    faults.add(
+                            "%s, but %d values give [%s]%n"
+                                    .formatted(titles.get(i), deployment.stored.size(), found));
                 }
-                assertThat(ProgramStarts.differences(second, second)).as(titles.get(i)).isEmpty();
-                assertThat(ProgramStarts.differencesAfterUpgrade(second))
-                        .as(titles.get(i))
-                        .isEmpty();
+                assertThat(deployment.refusalOf(first)).as(titles.get(i)).isEmpty();
             }
         }
         assertThat(faults).isEmpty();
+    }
+
+    /// @param checker admits the values, as a new check in a constructor must
+    private static List<Object> valuesOf(Entity<?> writer, Entity<?> checker) {
+        RandomJson guesses = new RandomJson();
+        Shape shape = JsonShapes.of(writer.type().value().codec());
+        List<Object> values = new ArrayList<>();
+        for (int left = 20 * VALUES; left > 0 && values.size() < VALUES; left--) {
+            try {
+                Object value =
+                        writer.type().value().decode(Bytes.utf8(guesses.of(shape).toString()));
+                StoredType format = checker.type().value();
+                var _ = format.encode(format.decode(writer.type().value().encodeVerified(value)));
+                values.add(value);
+            } catch (UnknownCommand | EntityException _) {
+                // a wrong guess
+            }
+        }
+        return values;
     }
 
     /// The initial value comes from the shortest constructor, with null or 0 for each parameter.

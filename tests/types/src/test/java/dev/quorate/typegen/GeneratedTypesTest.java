@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.module.kotlin.KotlinModule;
-import dev.quorate.api.UnknownCommand;
 import dev.quorate.client.CallRejectedException;
 import dev.quorate.client.ClientCodecs;
 import dev.quorate.client.QuorateClient;
 import dev.quorate.entities.Entities;
+import dev.quorate.entities.EntityTester;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityHandle;
@@ -18,7 +18,6 @@ import dev.quorate.message.Message;
 import dev.quorate.message.Recipient;
 import dev.quorate.message.UnreadableReplyException;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.call.ProgramStarts;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -288,49 +287,36 @@ class GeneratedTypesTest {
         return false;
     }
 
+    /// A change must be refused at the start, or leave all values as they were.
     private void checkChange(Pair pair, Entity<?> first, ClassLoader classes)
             throws ReflectiveOperationException {
         Entity<?> second = define(pair, classes, "b");
-        List<String> differences =
+        List<Object> values = new ArrayList<>();
+        for (int number = 0; number < 4 * VALUES; number++) {
+            values.add(valuesOf(pair, number).of(first.type().valueClass()));
+        }
+        Deployment deployment = new Deployment(first, values);
+        String refusal =
                 second == null
-                        ? List.of("the type is refused")
-                        : ProgramStarts.differences(first, second).stream()
-                                .filter(one -> !one.startsWith("initial"))
-                                .toList();
-        count(differences.isEmpty() ? "accepted changes" : "refused changes");
-        if (second == null || !differences.isEmpty()) {
+                        ? "the type is refused"
+                        : deployment.refusalOf(second.allowChange("initial"));
+        count(refusal.isEmpty() ? "accepted changes" : "refused changes");
+        if (second == null || !refusal.isEmpty()) {
             if (pair.change().isSafe() && !pair.first().isLossy) {
                 fault(
                         pair,
-                        "the safe change \""
-                                + pair.change().name()
-                                + "\" is refused: "
-                                + differences);
+                        "the safe change \"" + pair.change().name() + "\" is refused: " + refusal);
             }
             return;
         }
-        for (int number = 0; number < 4 * VALUES; number++) {
-            Object value = valuesOf(pair, number).of(first.type().valueClass());
-            try {
-                Object read =
-                        Fields.describe(
-                                second.type()
-                                        .value()
-                                        .decode(first.type().value().encodeVerified(value)));
-                if (!read.equals(Fields.describe(value))) {
-                    fault(
-                            pair,
-                            "after \""
-                                    + pair.change().name()
-                                    + "\", "
-                                    + Fields.describe(value)
-                                    + " reads as "
-                                    + read);
-                }
-            } catch (EntityException _) {
-                // it was never stored
-            } catch (UnknownCommand unreadable) {
-                fault(pair, "after \"" + pair.change().name() + "\", " + unreadable.getMessage());
+        EntityTester<Object> started = deployment.start(second.allowChange("initial"));
+        for (int number : deployment.stored) {
+            Object written = Fields.describe(values.get(number));
+            Object read = Fields.describe(started.inspect("" + number, EntityView::get));
+            if (!read.equals(written)) {
+                fault(
+                        pair,
+                        "after \"" + pair.change().name() + "\", " + written + " reads as " + read);
             }
         }
     }

@@ -3,10 +3,10 @@ package dev.quorate.typegen;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.entity.Entity;
-import dev.quorate.node.call.ProgramStarts;
 import java.lang.reflect.Method;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,11 +39,9 @@ class InitialValueTest {
             Entity<?> five = Entity.of("limit", of.invoke(null, 5));
             Entity<?> six = Entity.of("limit", of.invoke(null, 6));
 
-            assertThat(ProgramStarts.differences(five, five)).isEmpty();
-            assertThat(ProgramStarts.differences(five, six))
-                    .singleElement()
-                    .asString()
-                    .contains("amount");
+            Deployment deployment = new Deployment(five, List.of());
+            assertThat(deployment.refusalOf(five)).isEmpty();
+            assertThat(deployment.refusalOf(six)).contains("amount");
         }
     }
 }

@@ -13,6 +13,14 @@ export async function entitiesPage() {
         ['Entities', one => number(one.count)],
         ['Size', one => bytes(one.bytes)],
       ], all.types, all.unknown ? `The sizes are not known: ${all.unknown}.` : 'This cluster stores no entities.')),
+    ...(all.backfills ?? []).length ? [card('backfills', 'Backfills',
+      table([
+        ['Type', one => one.type, 'long'],
+        ['Backfill', one => one.name, 'long'],
+        ['State', one => one.state + (one.lacking.length ? `; not on nodes ${one.lacking.join(', ')}` : ''), 'long'],
+        ['Progress', one => `${one.percent} %`],
+        ['Failed', one => number(one.failed)],
+      ], all.backfills, ''))] : [],
     card('outbox', outboxTitle(outbox),
       table([
         ['Sender', one => one.type, 'long'],

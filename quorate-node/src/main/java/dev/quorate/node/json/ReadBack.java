@@ -1,0 +1,278 @@
+package dev.quorate.node.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import dev.quorate.service.Codec;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.ClusterVersion;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Checks that a decoded value encodes to all that was stored (rule V2), and finds the stored
+/// fields that its classes do not have (rule V3).
+public final class ReadBack {
+    private final JsonCodec<?> codec;
+    private final WrittenJson again;
+    private final Set<String> allowed;
+    private final List<Unknown> unknown = new ArrayList<>();
+
+    /// A stored field that the class of its object lacks.
+    ///
+    /// @param pointer to that object, in the new encoding
+    record Unknown(String pointer, String name, JsonNode value, boolean isRetired) {}
+
+    /// A decoded value.
+    public static final class Result {
+        private final @Nullable Object value;
+        final @Nullable WrittenJson json;
+        final List<Unknown> unknown;
+
+        /// @param json null if there are no unknown fields
+        private Result(@Nullable Object value, @Nullable WrittenJson json, List<Unknown> unknown) {
+            this.value = value;
+            this.json = json;
+            this.unknown = unknown;
+        }
+
+        /// The value, as the caller's type.
+        @SuppressWarnings({
+            "unchecked",
+            "TypeParameterUnusedInFormals",
+            "NullAway"
+        }) // Entity's signatures ensure the types
+        public <T extends @Nullable Object> T value() {
+            return (T) value;
+        }
+    }
+
+    private ReadBack(JsonCodec<?> codec, WrittenJson again, Set<String> allowed) {
+        this.codec = codec;
+        this.again = again;
+        this.allowed = allowed;
+    }
+
+    /// Decodes stored bytes.
+    ///
+    /// @param path of the whole value, such as `value`
+    /// @param allowed the paths at which it may differ
+    /// @param keepsUnknown otherwise a field that the classes lack must be empty
+    /// @throws RuntimeException if it cannot be decoded, or something would be lost
+    public static Result decode(
+            Codec<@Nullable Object> codec,
+            Bytes stored,
+            String path,
+            Set<String> allowed,
+            boolean keepsUnknown) {
+        if (!(codec instanceof JsonCodec<@Nullable Object> json)) {
+            return new Result(codec.decode(stored), null, List.of());
+        }
+        Object value = keepsUnknown ? json.decodeWithoutUnknown(stored) : json.decode(stored);
+        if (json.encodeUnchecked(value).equals(stored)) {
+            return new Result(value, null, List.of());
+        }
+        JsonNode tree = WrittenJson.parse(stored.toUtf8());
+        ReadBack check = new ReadBack(json, WrittenJson.of(json.writer(), value), allowed);
+        String changed = check.compare(path, "", tree, check.again.tree());
+        if (changed != null && !isInFormerMapping(json, value, tree, path, allowed)) {
+            throw new IllegalArgumentException(
+                    ("its classes would change what is stored at %s. Keep that code as it was, or"
+                                    + " add allowChange(\"%1$s\") if the change is meant")
+                            .formatted(changed));
+        }
+        return new Result(value, check.again, check.unknown);
+    }
+
+    /// Releases before cluster version 7 wrote some keys and times in another form.
+    private static boolean isInFormerMapping(
+            JsonCodec<?> codec,
+            @Nullable Object value,
+            JsonNode stored,
+            String path,
+            Set<String> allowed) {
+        JsonCodec<?> former = (JsonCodec<?>) codec.inClusterVersion(ClusterVersion.V5);
+        try {
+            ReadBack check = new ReadBack(former, WrittenJson.of(former.writer(), value), allowed);
+            return check.compare(path, "", stored, check.again.tree()) == null
+                    && check.unknown.isEmpty();
+        } catch (IllegalArgumentException _) {
+            return false; // that mapping cannot have written it
+        }
+    }
+
+    /// The path of the first difference; null for none.
+    private @Nullable String compare(String path, String pointer, JsonNode stored, JsonNode now) {
+        Object owner = again.owners().get(pointer);
+        if (stored.isObject() && now.isObject()) {
+            return owner instanceof Map
+                    ? compareMaps(path, pointer, stored, now)
+                    : compareFields(path, pointer, stored, now);
+        }
+        if (stored.isArray() && now.isArray() && stored.size() == now.size()) {
+            boolean isSet = owner instanceof Set || owner instanceof SortingWriter.SortedElements;
+            return isSet
+                    ? compareSets(path, pointer, stored, now)
+                    : compareLists(path, pointer, stored, now);
+        }
+        BigDecimal number = WrittenJson.numberOf(stored);
+        BigDecimal other = WrittenJson.numberOf(now);
+        boolean isSame =
+                number != null && other != null
+                        ? number.compareTo(other) == 0
+                        : stored.equals(now)
+                                || (stored.isNull() && now.isContainerNode() && now.isEmpty());
+        return isSame ? null : unlessAllowed(path);
+    }
+
+    private @Nullable String unlessAllowed(String path) {
+        return allowed.contains(path) ? null : path;
+    }
+
+    private @Nullable String compareLists(
+            String path, String pointer, JsonNode stored, JsonNode now) {
+        String changed = null;
+        for (int i = 0; i < stored.size() && changed == null; i++) {
+            changed = compare(path + "[]", pointer + "/" + i, stored.get(i), now.get(i));
+        }
+        return changed;
+    }
+
+    private @Nullable String compareSets(
+            String path, String pointer, JsonNode stored, JsonNode now) {
+        Map<JsonNode, Integer> byContent = new HashMap<>();
+        Set<Integer> free = new LinkedHashSet<>();
+        for (int i = 0; i < now.size(); i++) {
+            byContent.put(now.get(i), i);
+            free.add(i);
+        }
+        List<JsonNode> unmatched =
+                stored.valueStream().filter(one -> !free.remove(byContent.get(one))).toList();
+        for (JsonNode element : unmatched) {
+            String changed =
+                    take(free, i -> compare(path + "[]", pointer + "/" + i, element, now.get(i)));
+            if (changed != null) {
+                return changed;
+            }
+        }
+        return null;
+    }
+
+    /// Removes the first candidate that has no difference.
+    ///
+    /// @return null if there is one; otherwise the difference of the first candidate
+    private <T> @Nullable String take(Set<T> candidates, Function<T, @Nullable String> comparison) {
+        int known = unknown.size();
+        String first = null;
+        for (Iterator<T> all = candidates.iterator(); all.hasNext(); ) {
+            String changed = comparison.apply(all.next());
+            if (changed == null) {
+                all.remove();
+                return null;
+            }
+            first = first == null ? changed : first;
+            unknown.subList(known, unknown.size()).clear();
+        }
+        return first;
+    }
+
+    private @Nullable String compareMaps(
+            String path, String pointer, JsonNode stored, JsonNode now) {
+        if (stored.size() != now.size()) {
+            return unlessAllowed(path);
+        }
+        Set<String> free = new LinkedHashSet<>();
+        now.propertyStream()
+                .map(Map.Entry::getKey)
+                .filter(key -> !stored.has(key))
+                .forEach(free::add);
+        for (Map.Entry<String, JsonNode> entry : stored.properties()) {
+            Function<String, @Nullable String> values =
+                    key ->
+                            compare(
+                                    path + "[]",
+                                    WrittenJson.pointerTo(pointer, key),
+                                    entry.getValue(),
+                                    now.get(key));
+            String changed =
+                    now.has(entry.getKey())
+                            ? values.apply(entry.getKey())
+                            : take(
+                                    free,
+                                    key ->
+                                            isSameKey(entry.getKey(), key)
+                                                            || allowed.contains(path + "[key]")
+                                                    ? values.apply(key)
+                                                    : path + "[key]");
+            if (changed != null) {
+                return changed;
+            }
+        }
+        return null;
+    }
+
+    /// A key of several fields is JSON itself, and may have gained a field. It keeps no unknown
+    /// ones.
+    private boolean isSameKey(String stored, String now) {
+        try {
+            JsonNode tree = WrittenJson.parse(now);
+            return stored.startsWith("{")
+                    && new ReadBack(codec, new WrittenJson(tree, Map.of()), Set.of())
+                                    .compare("", "", WrittenJson.parse(stored), tree)
+                            == null;
+        } catch (RuntimeException _) {
+            return false; // a plain key
+        }
+    }
+
+    private @Nullable String compareFields(
+            String path, String pointer, JsonNode stored, JsonNode now) {
+        Object owner = again.owners().get(pointer);
+        BeanFields fields = owner == null ? null : codec.fieldsOf(owner.getClass()).orElse(null);
+        for (Map.Entry<String, JsonNode> field : stored.properties()) {
+            String name =
+                    fields == null || now.has(field.getKey())
+                            ? field.getKey()
+                            : fields.aliases().getOrDefault(field.getKey(), field.getKey());
+            String own = path + "." + name;
+            AnnotatedMember accessor = fields == null ? null : fields.stored().get(name);
+            String changed = null;
+            if (fields != null && fields.derived().contains(name)) {
+                continue;
+            } else if (now.has(name)) {
+                changed =
+                        compare(
+                                own,
+                                WrittenJson.pointerTo(pointer, name),
+                                field.getValue(),
+                                now.get(name));
+            } else if (fields == null) {
+                changed = field.getValue().isNull() ? null : unlessAllowed(own);
+            } else if (accessor == null || fields.retired().contains(name)) {
+                unknown.add(
+                        new Unknown(
+                                pointer, name, field.getValue(), fields.retired().contains(name)));
+            } else {
+                changed = compareOmitted(own, field.getValue(), accessor.getValue(owner));
+            }
+            if (changed != null) {
+                return changed;
+            }
+        }
+        return null;
+    }
+
+    /// A field that the new encoding leaves out, since it is empty or has its default.
+    private @Nullable String compareOmitted(String path, JsonNode stored, @Nullable Object value) {
+        WrittenJson own = WrittenJson.of(codec.writer().forType(Object.class), value);
+        ReadBack check = new ReadBack(codec, own, allowed);
+        String changed = check.compare(path, "", stored, own.tree());
+        return changed == null && !check.unknown.isEmpty() ? path : changed;
+    }
+}

@@ -4,12 +4,16 @@ import dev.quorate.backup.BackupManifest;
 import dev.quorate.entities.machine.HostedEntities;
 import dev.quorate.entities.machine.TestedValues;
 import dev.quorate.entity.Tasks;
+import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.call.ProgramShapes;
+import dev.quorate.node.objects.DirectoryStore;
+import dev.quorate.node.objects.Keyring;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -21,7 +25,13 @@ final class BackupCheck {
     private BackupCheck() {}
 
     /// See [EntityTester#checkBackup].
-    static void run(StoredBackup backup, Entities program, Tasks tasks) throws IOException {
+    static void run(Path directory, Keyring keys, Entities program, Tasks tasks)
+            throws IOException {
+        StoredBackup backup =
+                new BackupCatalog(new DirectoryStore(directory), keys)
+                        .required()
+                        .getLast()
+                        .backup();
         StoredBackup.Content content = backup.listed();
         BackupManifest manifest = backup.manifest(content);
         if (!manifest.formats().contains(ExportRequest.ENTITIES)) {

@@ -12,9 +12,7 @@ import dev.quorate.entity.wire.OutboxItem;
 import dev.quorate.message.Message;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
-import dev.quorate.node.archive.StoredBackup;
 import dev.quorate.node.call.EntityCall;
-import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.node.objects.Keyring;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -114,11 +112,12 @@ public final class EntityTester<S> {
     /// Checks a program against a backup of its cluster, without a node: the stored names, the
     /// backfills that it requires, and that it reads back every value, message and task.
     ///
-    /// @param backup the directory of a backup that is not encrypted
+    /// @param backup the directory of a backup that is not encrypted, or of several, of which the
+    ///   latest is read
     /// @param tasks those that the program registers
     /// @throws EntityException with keys and paths, if it would misread anything
     public static void checkBackup(Path backup, Entities program, Tasks tasks) throws IOException {
-        BackupCheck.run(new StoredBackup(new DirectoryStore(backup), Keyring.NONE), program, tasks);
+        BackupCheck.run(backup, Keyring.NONE, program, tasks);
     }
 
     /// Checks a program against an encrypted backup.
@@ -126,8 +125,7 @@ public final class EntityTester<S> {
     /// @param keys the file of its `--key-file`
     public static void checkBackup(Path backup, Path keys, Entities program, Tasks tasks)
             throws IOException {
-        BackupCheck.run(
-                new StoredBackup(new DirectoryStore(backup), Keyring.read(keys)), program, tasks);
+        BackupCheck.run(backup, Keyring.read(keys), program, tasks);
     }
 
     /// Sends a message. A write takes a microsecond.

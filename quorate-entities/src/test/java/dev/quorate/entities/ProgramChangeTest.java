@@ -185,7 +185,7 @@ class ProgramChangeTest {
     @Test
     void aSampleThatWouldBeChangedRefusesTheStart() {
         assertThatThrownBy(() -> storing(new Note("", 0), new Note("refund", 5)).deploy(SHORT))
-                .hasMessageContaining("key k")
+                .hasMessageContaining("key ‹k")
                 .hasMessageContaining("allowChange(\"value.text\")");
         assertThatThrownBy(() ->
                         storing(new Pair(0, 0), new Pair(1, 2))

@@ -110,7 +110,7 @@ class WaitingShapesTest {
         }
         Entity<Long> changed = Entity.of("ledger", 0L).onWrite(After.Book.class, (_, _) -> 0L);
         assertThatThrownBy(() -> start(Entities.of(ORDER, changed)).close())
-                .hasMessageContaining("entity order, key a")
+                .hasMessageContaining("entity order, key ‹a")
                 .hasMessageContaining("message Book.price");
     }
 

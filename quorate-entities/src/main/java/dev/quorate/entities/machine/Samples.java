@@ -15,6 +15,7 @@ import dev.quorate.types.BytesWriter;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Hash64;
 import dev.quorate.types.MalformedBytes;
+import dev.quorate.types.RedactableText;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -204,14 +205,16 @@ final class Samples {
         List<String> all = new ArrayList<>();
         byCause.forEach((cause, places) ->
                 all.add(
-                        "in %s%s, %s"
-                                .formatted(
-                                        places.getFirst(),
-                                        places.size() == 1
-                                                ? ""
-                                                : " and %d more samples"
-                                                        .formatted(places.size() - 1),
-                                        cause)));
+                        RedactableText.markAfter(
+                                ", key ",
+                                "in %s%s, %s"
+                                        .formatted(
+                                                places.getFirst(),
+                                                places.size() == 1
+                                                        ? ""
+                                                        : " and %d more samples"
+                                                                .formatted(places.size() - 1),
+                                                cause))));
         return all;
     }
 

@@ -39,7 +39,7 @@ groups:
         for: 5m
         annotations: {summary: "RocksDB does not keep up with the writes: run quorate health"}
       - alert: QuorateApplicationFails
-        expr: max by (job, kind, severity) (quorate_problems{kind=~"application-failed|timers-failing|handler-hung|group-saturated|outbox-failing|outbox-delayed|tasks-paused|index-failed|values-unfit|backfill-failing"}) > 0
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"application-failed|timers-failing|handler-hung|group-saturated|outbox-failing|outbox-delayed|tasks-paused|index-failed|values-unfit|values-unreadable|backfill-failing"}) > 0
         for: 5m
         annotations: {summary: "The application's code keeps failing: run quorate health"}
       - alert: QuorateServiceMemory
@@ -67,9 +67,9 @@ groups:
         for: 6h
         annotations: {summary: "A rolling upgrade is incomplete: run quorate health"}
       - alert: QuorateIndexNotReady
-        expr: max by (job, kind, severity) (quorate_problems{kind=~"index-building"}) > 0
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"index-building|backfill-running"}) > 0
         for: 6h
-        annotations: {summary: "An index is still being built: run quorate health"}
+        annotations: {summary: "An index or a backfill has not ended: run quorate health"}
       - alert: QuorateNodeNotScraped
         expr: up == 0 and on (job) max_over_time(quorate_ready[1d]) >= 0
         for: 1m

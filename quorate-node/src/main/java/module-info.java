@@ -70,6 +70,7 @@ module dev.quorate.node {
             dev.quorate.sim;
     exports dev.quorate.node.objects to
             dev.quorate.admin,
+            dev.quorate.entities,
             dev.quorate.s3,
             quorate.app;
     exports dev.quorate.node.query to

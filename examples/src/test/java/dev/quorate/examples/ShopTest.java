@@ -121,7 +121,7 @@ class ShopTest {
 
     @Test
     void eachOrderIsPaidOnceOrUndone() {
-        EntitySimulation.of(Shop.ENTITIES, Orders::new).seeds(1, 1).run();
+        EntitySimulation.of(Shop.ENTITIES, Orders::new).seeds(2, 1).run();
     }
 
     @Test

@@ -54,7 +54,7 @@ class EffectsTest {
 
     record Note(long count, String text) {}
 
-    record Renamed(long total) {}
+    record Retyped(List<Long> count) {}
 
     private static final Sorted<Integer, String> ROWS =
             Sorted.of("rows", Integer.class, String.class);
@@ -343,14 +343,12 @@ class EffectsTest {
     void aValueThatDoesNotDecodeFailsItsCallsUntilItIsDeleted() {
         ask(new Add(7));
         run(
-                Entity.of("note", new Renamed(0))
+                Entity.of("note", new Retyped(List.of()))
                         .onWrite(
                                 Add.class,
-                                (note, add) ->
-                                        note.set(new Renamed(note.get().total() + add.amount()))
-                                                .total()));
+                                (note, add) -> note.get().count().size() + add.amount()));
 
-        assertThat(ask(new Add(1))).contains("count", "--delete");
+        assertThat(ask(new Add(1))).contains("cannot decode", "--delete");
         assertThat(reply(apply(evaluate(new EntityRequest.Delete("note", "k").encode()))))
                 .isEqualTo("true");
         assertThat(ask(new Add(1))).isEqualTo("1");

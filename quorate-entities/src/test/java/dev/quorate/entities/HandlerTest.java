@@ -19,7 +19,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -275,14 +276,13 @@ class HandlerTest {
     }
 
     @Test
-    void setsAndMapsAreSortedUnlessTheirDeclaredTypeHasAnOrder() {
-        Map<String, Set<Colour>> colours = new LinkedHashMap<>();
-        colours.put("z", new LinkedHashSet<>(List.of(Colour.BLUE, Colour.RED)));
+    void setsAndMapsAreSortedUnlessTheyHaveAnOrder() {
+        Map<String, Set<Colour>> colours = new HashMap<>();
+        colours.put("z", new HashSet<>(List.of(Colour.BLUE, Colour.RED)));
         colours.put("a", EnumSet.of(Colour.GREEN));
         Bag bag =
                 new Bag(
-                        new LinkedHashSet<>(
-                                List.of(new Point(Colour.RED, 2), new Point(Colour.RED, 1))),
+                        Set.of(new Point(Colour.RED, 2), new Point(Colour.RED, 1)),
                         colours,
                         new LinkedHashSet<>(List.of("z", "a")));
         Bag stored =

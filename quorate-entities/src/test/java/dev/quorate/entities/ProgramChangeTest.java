@@ -10,11 +10,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.api.Outcome;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityHandle;
+import dev.quorate.entity.EntityType;
 import dev.quorate.entity.EntityView;
 import dev.quorate.entity.Sorted;
 import dev.quorate.message.Transient;
 import dev.quorate.message.Write;
 import dev.quorate.node.RejectedException;
+import dev.quorate.types.Bytes;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -312,6 +314,16 @@ class ProgramChangeTest {
                         storing(new Cached("", null), new Cached("ada", "hello"))
                                 .<Cached>inspect("k", EntityView::get))
                 .isEqualTo(new Cached("ada", null));
+    }
+
+    record Tag(Set<String> tags) implements Write<Void> {}
+
+    @Test
+    void theOrderOfASetIsNoPartOfAMessagesIdentity() {
+        EntityType type = Entity.of("tagged", 0L).onWrite(Tag.class, (_, _) -> null).type();
+
+        assertThat(type.sorted("Tag", Bytes.utf8("{\"tags\":[\"z\",\"a\"]}")).toUtf8())
+                .isEqualTo("{\"tags\":[\"a\",\"z\"]}");
     }
 
     record Route(Map<String, Long> stops, Set<String> tags) {}

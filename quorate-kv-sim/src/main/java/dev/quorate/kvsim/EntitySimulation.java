@@ -2,6 +2,7 @@ package dev.quorate.kvsim;
 
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityType;
 import dev.quorate.entity.RetryLater;
 import dev.quorate.entity.RetryPolicy;
 import dev.quorate.entity.Task;
@@ -11,16 +12,20 @@ import dev.quorate.kvsim.entities.SimEntities;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.ClusterSnapshot;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.Transaction;
+import dev.quorate.node.call.ProgramRecord;
 import dev.quorate.sim.ApplicationScenario;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.Violation;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -43,6 +48,7 @@ public final class EntitySimulation {
     private static final long TASK_NANOS_MAX = 50_000_000;
     private static final int FAILURES_MAX = 3;
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
+    private static final Duration BACKFILLS_LIMIT = Duration.ofMinutes(3);
 
     private final Entities before;
     private final Entities after;
@@ -207,6 +213,23 @@ public final class EntitySimulation {
         }
     }
 
+    private static void awaitBackfills(SimCluster cluster, Entities running) {
+        Collection<EntityType> types = running.inMemory().types().values();
+        cluster.await(
+                "the backfills",
+                BACKFILLS_LIMIT,
+                () -> {
+                    MetadataView view = Objects.requireNonNull(cluster.view());
+                    ProgramRecord record = ProgramRecord.in(view);
+                    return types.stream()
+                            .map(type -> record.due(type, ProgramRecord.membersIn(view)))
+                            .filter(Objects::nonNull)
+                            .map(step -> step + " is at " + record.backfills().get(step))
+                            .findFirst()
+                            .orElse("");
+                });
+    }
+
     private void play(SimCluster cluster) {
         SimEntities program = new SimEntities(cluster, before, after);
         try {
@@ -223,13 +246,13 @@ public final class EntitySimulation {
                     3);
             program.load(own::next);
             if (program.hasOldNodes()) {
-                program.awaitBackfills(); // the new program may require them
+                awaitBackfills(cluster, before); // the new program may require them
                 program.rollOut();
             } else {
                 cluster.storm(1);
             }
             program.settle();
-            program.awaitBackfills();
+            awaitBackfills(cluster, after);
             program.awaitOutboxes();
             program.run(own::check);
         } finally {

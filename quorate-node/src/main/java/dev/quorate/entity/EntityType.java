@@ -94,6 +94,12 @@ public record EntityType(
                 .value();
     }
 
+    /// A message for the digest of an idempotency key; see [StoredType#sorted].
+    public Bytes sorted(String message, Bytes payload) {
+        Handler handler = handlers.get(message);
+        return handler == null ? payload : handler.messages().sorted(payload);
+    }
+
     /// The path in an argument of `allowChange`, which may end with a number such as `#2`.
     static String withoutNumber(String path) {
         return path.replaceFirst("#[0-9]+$", "");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.mapping.jackson2.Jackson2Mapping;
+import dev.quorate.node.json.JsonFormats;
 import dev.quorate.node.json.NumberTooLarge;
 import dev.quorate.node.json.ReadBack;
 import dev.quorate.service.Codec;
@@ -51,6 +52,12 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
         return reply == null || codec.isLossless()
                 ? encoded
                 : verified(reply, encoded, /* allowsUntyped= */ true);
+    }
+
+    /// An encoded message with all sets and maps sorted, for a digest that must not depend on the
+    /// order in which a client has iterated them.
+    public Bytes sorted(Bytes encoded) {
+        return JsonFormats.sorted(codec, encoded);
     }
 
     /// The format for handlers that run on every replica, whose results must stay those of the

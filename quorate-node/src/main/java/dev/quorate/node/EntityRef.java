@@ -241,6 +241,9 @@ public final class EntityRef implements Recipient {
         }
         BytesWriter name =
                 new BytesWriter().text(call.type()).text(call.key()).text(call.message());
-        return shared.boundTo(Hash64.of(Hash64.of(name.finish()), call.payload()));
+        return shared.boundTo(
+                Hash64.of(
+                        Hash64.of(name.finish()),
+                        type.type().sorted(call.message(), call.payload())));
     }
 }

@@ -43,7 +43,7 @@ public final class EntityMachine extends RowMachine
     private static final Logger LOG = LoggerFactory.getLogger(EntityMachine.class);
 
     /// While entries are being applied, samples are taken no more often than this.
-    private static final long SAMPLES_MICROS = 10_000_000;
+    private static final long SAMPLES_MICROS = 60_000_000;
 
     private final AtomicReference<UserCode> code;
     private final Handlers handlers;

@@ -78,7 +78,11 @@ final class EntityWrites {
         }
         EntityName row = name.result(once.key());
         EntityHead kept = store.head(row);
-        long digest = Hash64.of(Hash64.of(Bytes.utf8(call.message())), Hash64.of(call.payload()));
+        Bytes payload =
+                place == Place.LOG
+                        ? call.payload()
+                        : handlers.type(call.type()).sorted(call.message(), call.payload());
+        long digest = Hash64.of(Hash64.of(Bytes.utf8(call.message())), Hash64.of(payload));
         Bytes first = kept.value();
         if (first != null && kept.timerMicros() > micros) {
             BytesReader in = new BytesReader(first);

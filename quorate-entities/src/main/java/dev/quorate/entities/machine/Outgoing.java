@@ -24,15 +24,13 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The messages and tasks that one call of a handler creates or cancels, checked and encoded (rule
 /// M10).
 final class Outgoing {
     /// The time of an item without a delay.
     static final long AT_ONCE = 0;
-
-    /// What the call has read and its program does not know (rule V3).
-    final KeptFields kept = new KeptFields();
 
     private final Handlers handlers;
     private final Handlers.Place place;
@@ -45,6 +43,10 @@ final class Outgoing {
     private final Map<EntityName, Long> cancelled = new LinkedHashMap<>();
 
     private final Set<EntityName> targets = new HashSet<>();
+
+    /// What the call has read and its program does not know (rule V3); null for nothing.
+    @Nullable KeptFields kept;
+
     private long bytes;
     private int messages;
     private int deletions;
@@ -86,7 +88,7 @@ final class Outgoing {
 
     /// Why the call must be retried later; empty if its rows and items can be stored.
     String obstacle() {
-        return obstacle.isEmpty() ? kept.whyLost() : obstacle;
+        return obstacle.isEmpty() && kept != null ? kept.whyLost() : obstacle;
     }
 
     /// See [HandlerContext#keepsRetiredFields].
@@ -124,7 +126,9 @@ final class Outgoing {
         if (targets.add(EntityName.of(type, key)) && targets.size() > EntityLimits.TARGETS) {
             throw guard.tooMuch("sends to more than " + EntityLimits.TARGETS + " entities");
         }
-        kept.send(handlers.of(call).messages().codec(), message);
+        if (kept != null) {
+            kept.send(handlers.of(call).messages().codec(), message);
+        }
         String id;
         do {
             // a timer and the write behind it may have the same log time
@@ -153,7 +157,9 @@ final class Outgoing {
         }
         StoredType format = handlers.tasks().formatOf(sender, definition.type());
         Bytes payload = format.encodeRequest(task);
-        kept.send(format.codec(), task);
+        if (kept != null) {
+            kept.send(format.codec(), task);
+        }
         long keyHash = TaskCatalog.keyHashOf(definition, task);
         OutboxEntry entry =
                 OutboxEntry.ofTask(id, definition.name(), payload, micros, deletions)

@@ -1,10 +1,10 @@
 package dev.quorate.entities.machine;
 
+import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -13,7 +13,7 @@ public interface SampleStore {
     /// Empty if there are none.
     Bytes load() throws IOException;
 
-    /// A crash may lose or damage them.
+    /// Replaces them.
     void save(Bytes digests) throws IOException;
 
     /// A store in a file.
@@ -26,8 +26,7 @@ public interface SampleStore {
 
             @Override
             public void save(Bytes digests) throws IOException {
-                Path next = Files.write(Path.of(file + ".new"), digests.toByteArray());
-                Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.replace(file, digests, DurableFiles.Readers.OWNER);
             }
 
             @Override

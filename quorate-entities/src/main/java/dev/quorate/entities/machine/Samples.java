@@ -95,6 +95,12 @@ final class Samples {
     void take(GroupId group, RowSource source, Rows rows, Map<String, EntitySize> sizes) {
         int replicas = Math.max(1, Math.max(byGroup.size(), awaited.size()));
         List<StoredValue> taken = new ArrayList<>();
+        List<Integer> used = new ArrayList<>();
+        for (int at = nextUsed(0, source, rows);
+                at < VShardId.COUNT;
+                at = nextUsed(at + 1, source, rows)) {
+            used.add(at);
+        }
         new TreeMap<>(sizes)
                 .forEach((type, size) -> {
                     if (StoredValue.areIn(type)) {
@@ -102,7 +108,7 @@ final class Samples {
                                 Math.min(
                                         size.count(),
                                         Math.max(ROWS_OF_REPLICA_MIN, ROWS / replicas));
-                        taken.addAll(first(type, count, BYTES / replicas, source, rows));
+                        taken.addAll(first(type, count, BYTES / replicas, used, source, rows));
                     }
                 });
         if (!taken.equals(byGroup.put(group, taken))) {
@@ -111,13 +117,17 @@ final class Samples {
     }
 
     private static List<StoredValue> first(
-            String type, long count, long bytesMax, RowSource source, Rows rows) {
+            String type,
+            long count,
+            long bytesMax,
+            List<Integer> vshards,
+            RowSource source,
+            Rows rows) {
         List<Map.Entry<Bytes, Bytes>> heads = new ArrayList<>();
         long[] bytes = {0};
         BooleanSupplier hasRoom = () -> heads.size() < count && bytes[0] < bytesMax;
-        for (int vshard = nextUsed(0, source, rows);
-                vshard < VShardId.COUNT && hasRoom.getAsBoolean();
-                vshard = nextUsed(vshard + 1, source, rows)) {
+        for (int i = 0; i < vshards.size() && hasRoom.getAsBoolean(); i++) {
+            int vshard = vshards.get(i);
             source.scan(
                     rows.entityFrom(vshard, EntityName.of(type, "").encode()),
                     rows.entityFrom(vshard, Bytes.utf8(type + "\1")),

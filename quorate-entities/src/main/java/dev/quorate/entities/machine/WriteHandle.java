@@ -14,6 +14,7 @@ import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityHead.Part;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.message.Write;
+import dev.quorate.node.json.KeptFields;
 import dev.quorate.node.json.ReadBack;
 import dev.quorate.types.Bytes;
 import java.time.Instant;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The handle of a write or a timer. Elements go to the rows at once, under the caller's savepoint;
@@ -81,7 +83,10 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
             return type.formatOf(collection).decode(stored);
         }
         ReadBack.Result read = type.read(collection, stored);
-        outgoing.kept.read(new Row(collection, key), read);
+        if (read.hasUnknownFields()) {
+            outgoing.kept = Objects.requireNonNullElseGet(outgoing.kept, KeptFields::new);
+            outgoing.kept.read(new Row(collection, key), read);
+        }
         return read.value();
     }
 
@@ -89,10 +94,19 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
         StoredType format = type.formatOf(row.collection());
         Bytes encoded = outgoing.place().formatOf(format).encodeVerified(next);
         needs(format.codec().versionOf(next));
-        Bytes whole =
-                outgoing.kept.write(
-                        row, format.codec(), next, encoded, outgoing.keepsRetiredFields(type));
-        return EntityLimits.require(whole, format.bytesMax(), format.what());
+        boolean keepsRetired = outgoing.keepsRetiredFields(type);
+        return outgoing.kept == null
+                ? encoded
+                : EntityLimits.require(
+                        outgoing.kept.write(row, format.codec(), next, encoded, keepsRetired),
+                        format.bytesMax(),
+                        format.what());
+    }
+
+    private void forget(Predicate<Row> isRemoved) {
+        if (outgoing.kept != null) {
+            outgoing.kept.remove(row -> isRemoved.test((Row) row));
+        }
     }
 
     /// Runs a backfill on the stored JSON (rule V8).
@@ -171,7 +185,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
             return false;
         }
         if (next == null) {
-            outgoing.kept.remove(new Row(collection, key)::equals);
+            forget(new Row(collection, key)::equals);
         }
         guard.write(Math.max(key.length(), bytesOf(key, next)));
         Part part = known == null ? begin(collection) : known;
@@ -216,7 +230,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
 
     private void drop(String collection) {
         guard.write(0);
-        outgoing.kept.remove(row -> ((Row) row).collection().equals(collection));
+        forget(row -> row.collection().equals(collection));
         Part part = parts.remove(collection);
         if (part != null) {
             target.removeLater(vshard(), part.stamp());
@@ -245,7 +259,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
     public void delete() {
         guard.run(() -> {
             List.copyOf(parts.keySet()).forEach(this::drop);
-            outgoing.kept.remove(_ -> true);
+            forget(_ -> true);
             value = null;
             timerMicros = Cell.NEVER;
             outgoing.deleted();

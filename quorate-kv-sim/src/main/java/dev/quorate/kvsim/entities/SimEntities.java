@@ -33,7 +33,6 @@ import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.kvsim.cluster.StoredRows;
 import dev.quorate.message.Refusal;
 import dev.quorate.metadata.GroupInfo;
-import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.WireRange;
 import dev.quorate.node.ClusterView;
@@ -42,7 +41,6 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.TransactionClient;
 import dev.quorate.node.UnknownException;
-import dev.quorate.node.call.ProgramRecord;
 import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.placement.Layout;
 import dev.quorate.query.LastWrites;
@@ -432,24 +430,6 @@ public final class SimEntities extends SimProgram {
         attempting = null;
         restart(node, reinstall);
         return refusal;
-    }
-
-    /// Waits until the backfills that all nodes have, have ended.
-    public void awaitBackfills() {
-        cluster.await(
-                "the backfills",
-                LIMIT,
-                () -> {
-                    MetadataView view = Objects.requireNonNull(cluster.view());
-                    ProgramRecord record = ProgramRecord.in(view);
-                    return hosts.values().stream()
-                            .flatMap(host -> host.types().values().stream())
-                            .map(type -> record.due(type, ProgramRecord.membersIn(view)))
-                            .filter(Objects::nonNull)
-                            .map(step -> step + " is at " + record.backfills().get(step))
-                            .findFirst()
-                            .orElse("");
-                });
     }
 
     /// Ends faults and load, and checks that the replicas of each group have equal rows.

@@ -238,12 +238,12 @@ public record ProgramRecord(
     }
 
     /// The record for the data of a backup, which this program is fit to read.
-    ProgramRecord restoring(ProgramRecord carried, Program program) {
+    ProgramRecord restoring(ProgramRecord carried, Program program, Collection<Long> members) {
         SortedMap<Step, BackfillProgress> next = new TreeMap<>(carried.backfills);
-        next.keySet().removeIf(program::lacks);
+        next.keySet().removeIf(step -> !lacking(step, members).isEmpty());
         backfills.forEach((step, own) -> {
             if (own.state() == BackfillProgress.State.FINAL
-                    && (next.containsKey(step) || program.required().contains(step))) {
+                    && (carried.hasEnded(step) || program.required().contains(step))) {
                 next.put(step, own);
             }
         });

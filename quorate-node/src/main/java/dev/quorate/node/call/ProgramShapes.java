@@ -157,7 +157,8 @@ public final class ProgramShapes {
 
     /// The rollout of a cluster that takes the data of a backup.
     public ProgramRecord restoring(MetadataView view, Map<String, Bytes> backup) {
-        return ProgramRecord.in(view).restoring(rolloutIn(backup), declared(Map.of()));
+        return ProgramRecord.in(view)
+                .restoring(rolloutIn(backup), declared(Map.of()), ProgramRecord.membersIn(view));
     }
 
     private static Shape decode(Bytes stored) {

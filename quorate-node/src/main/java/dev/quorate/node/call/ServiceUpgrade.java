@@ -152,7 +152,9 @@ public final class ServiceUpgrade implements ClientNode.Versions {
 
         @Override
         public boolean keepsRetiredFields(String type) {
-            boolean isRetiring = retiring.stream().anyMatch(step -> step.type().equals(type));
+            boolean isRetiring =
+                    !retiring.isEmpty()
+                            && retiring.stream().anyMatch(step -> step.type().equals(type));
             if (isRetiring) {
                 writtenWhileRetiring.add(type);
             }

@@ -24,6 +24,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -82,6 +83,32 @@ record JsonCodec<T extends @Nullable Object>(
 
     Optional<BeanFields> fieldsOf(Class<?> type) {
         return evolution.beans().computeIfAbsent(type, _ -> BeanFields.of(mapper(), type));
+    }
+
+    /// Whether a value has exactly this encoding.
+    boolean hasEncoding(T value, Bytes encoded) {
+        final class Comparison extends OutputStream {
+            int at;
+
+            @Override
+            public void write(int one) {
+                at = at >= 0 && at < encoded.length() && encoded.at(at) == (byte) one ? at + 1 : -1;
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+                boolean isEqual =
+                        at >= 0
+                                && length <= encoded.length() - at
+                                && encoded.asBuffer()
+                                        .slice(at, length)
+                                        .equals(ByteBuffer.wrap(bytes, offset, length));
+                at = isEqual ? at + length : -1;
+            }
+        }
+        Comparison comparison = new Comparison();
+        write(writer, value, comparison);
+        return comparison.at == encoded.length();
     }
 
     /// Like [#decode], also if the JSON has fields that the classes lack.

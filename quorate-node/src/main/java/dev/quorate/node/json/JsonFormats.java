@@ -3,6 +3,7 @@ package dev.quorate.node.json;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
@@ -108,6 +109,26 @@ public final class JsonFormats {
     /// Why a codec cannot store any value of its type completely; empty if it can.
     public static String lossOf(Codec<?> codec) {
         return codec instanceof JsonCodec<?> json ? json.exactness().loss() : "";
+    }
+
+    /// The same value of a [Use#ROW], with the sets and maps sorted whose declared types have no
+    /// order. Bytes that cannot be decoded stay as they are.
+    public static Bytes sorted(Codec<@Nullable Object> codec, Bytes encoded) {
+        boolean isFlat = true;
+        for (int at = 1; at < encoded.length() && isFlat; at++) {
+            isFlat = encoded.at(at) != '[' && encoded.at(at) != '{';
+        }
+        if (isFlat || !(codec instanceof JsonCodec<@Nullable Object> json)) {
+            return encoded;
+        }
+        try {
+            return Bytes.wrap(
+                    json.writer()
+                            .withAttribute(SortingWriter.Scope.class, SortingWriter.Scope.ALL)
+                            .writeValueAsBytes(json.decode(encoded)));
+        } catch (JsonProcessingException | IllegalArgumentException _) {
+            return encoded;
+        }
     }
 
     /// Whether the application has added any modules.

@@ -67,7 +67,7 @@ public final class KeptFields {
     /// @param row identifies it by `equals`
     public void read(Object row, ReadBack.Result result) {
         WrittenJson json = result.json;
-        if (json == null || result.unknown.isEmpty()) {
+        if (json == null) {
             return;
         }
         Row known = rows.get(row);

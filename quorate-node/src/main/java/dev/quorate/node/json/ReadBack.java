@@ -42,6 +42,11 @@ public final class ReadBack {
             this.unknown = unknown;
         }
 
+        /// Whether the stored JSON has fields that the classes lack.
+        public boolean hasUnknownFields() {
+            return !unknown.isEmpty();
+        }
+
         /// The value, as the caller's type.
         @SuppressWarnings({
             "unchecked",
@@ -75,7 +80,7 @@ public final class ReadBack {
             return new Result(codec.decode(stored), null, List.of());
         }
         Object value = keepsUnknown ? json.decodeWithoutUnknown(stored) : json.decode(stored);
-        if (json.encodeUnchecked(value).equals(stored)) {
+        if (json.hasEncoding(value, stored)) {
             return new Result(value, null, List.of());
         }
         JsonNode tree = WrittenJson.parse(stored.toUtf8());

@@ -142,7 +142,8 @@ final class RemoteEntity implements RemoteTarget {
     @Override
     public long digestOf(RemoteMessage message) {
         Message<?> decoded = decode(message);
-        return Hash64.of(entity.type().handlerOf(decoded).messages().encode(decoded));
+        StoredType format = entity.type().handlerOf(decoded).messages();
+        return Hash64.of(format.sorted(format.encode(decoded)));
     }
 
     @Override

@@ -138,7 +138,13 @@ final class RemoteTransactions {
         StoredType replies = procedure.replies();
         Identity identity =
                 new Identity(
-                        id, idempotencyKey, () -> Hash64.of(procedure.stored().encode(message)));
+                        id,
+                        idempotencyKey,
+                        () ->
+                                Hash64.of(
+                                        procedure
+                                                .stored()
+                                                .sorted(procedure.stored().encode(message))));
         String scope = "call " + name;
         return switch (procedure.body()) {
             case Procedure.Transacts(var keysOf, var code) ->

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.service.Since;
 import java.util.concurrent.atomic.AtomicLong;
@@ -65,6 +66,44 @@ class EntitySimulationTest {
                                 });
         EntitySimulation.of(Entities.of(type), () -> new Hits(type)).seeds(1, 1).run();
         assertThat(outside).hasValueGreaterThan(1);
+    }
+
+    record Marked(long hits, boolean isMarked) {}
+
+    record IsMarked() implements Read<Boolean> {}
+
+    @Test
+    @Tag("full")
+    void aRehearsalRunsBackfills() {
+        Entity<Marked> next =
+                Entity.of("hits", new Marked(0, false))
+                        .onWrite(
+                                Hit.class,
+                                (one, _) ->
+                                        one.set(
+                                                        new Marked(
+                                                                one.get().hits() + 1,
+                                                                one.get().isMarked()))
+                                                .hits())
+                        .onRead(IsMarked.class, (one, _) -> one.get().isMarked())
+                        .backfill("mark", one -> one.set(new Marked(one.get().hits(), true)));
+        EntitySimulation.Model model =
+                new EntitySimulation.Model() {
+                    @Override
+                    public void next(EntitySimulation.Client client) {
+                        new Hits(next).next(client);
+                    }
+
+                    @Override
+                    public void check(EntitySimulation.Client client) {
+                        assertThat(client.askEach(next, new IsMarked()))
+                                .hasSize(3)
+                                .doesNotContainValue(false);
+                    }
+                };
+        EntitySimulation.rollout(Entities.of(OLD), Entities.of(next), () -> model)
+                .seeds(1, 1)
+                .run();
     }
 
     @Test

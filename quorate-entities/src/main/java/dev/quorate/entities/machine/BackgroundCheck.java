@@ -42,7 +42,7 @@ final class BackgroundCheck {
 
     private final Map<Place, Failures> failing =
             new ConcurrentSkipListMap<>(
-                    Comparator.comparing(Place::storedType).thenComparing(Place::vshard));
+                    Comparator.comparing(Place::storedType).thenComparingInt(Place::vshard));
     private final Set<Place> suspected = ConcurrentHashMap.newKeySet();
 
     /// A call or query could not read this entity.

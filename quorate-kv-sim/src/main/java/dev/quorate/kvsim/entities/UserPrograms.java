@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// The releases of a program that splits a name, for [ProgramChanges]. None has `@Since`.
 ///
 /// A visit sets the name to `user N`, where N counts the visits.
+@SuppressWarnings("SameNameButDifferent") // they stand for the releases of one class
 final class UserPrograms {
     static final String TYPE = "user";
 

@@ -147,6 +147,7 @@ public final class ProgramShapes {
                         compare(
                                 type,
                                 decode(content),
+                                Objects.requireNonNull(host.types().get(type)).version(),
                                 rolloutIn(backup),
                                 /* isShared= */ false,
                                 hasWritten));
@@ -308,6 +309,7 @@ public final class ProgramShapes {
         return compare(
                 type,
                 stored(view, type),
+                new ServiceVersions(view).active(type),
                 ProgramRecord.in(view),
                 view.topology().nodes().size() > 1,
                 hasRun);
@@ -316,6 +318,7 @@ public final class ProgramShapes {
     private ShapeComparison compare(
             String type,
             @Nullable Shape stored,
+            int activeVersion,
             ProgramRecord rollout,
             boolean isShared,
             boolean isKnown) {
@@ -324,6 +327,7 @@ public final class ProgramShapes {
                 Objects.requireNonNull(own.get(type)),
                 new ShapeComparison.Situation(
                         Objects.requireNonNull(host.types().get(type)).changes(),
+                        activeVersion,
                         rollout.droppedIn(type),
                         isShared,
                         isKnown));

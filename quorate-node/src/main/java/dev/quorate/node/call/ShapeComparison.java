@@ -37,11 +37,16 @@ final class ShapeComparison {
 
     /// What a comparison depends on, beside the shapes.
     ///
+    /// @param activeVersion of the type; no data has the parts of later ones
     /// @param dropped the paths of the fields that the cluster no longer writes
     /// @param isShared whether the cluster has other nodes, which may run the earlier program
     /// @param hasRun whether this program has run in the cluster before (rule V6)
     record Situation(
-            EntityType.Changes changes, Set<String> dropped, boolean isShared, boolean hasRun) {}
+            EntityType.Changes changes,
+            int activeVersion,
+            Set<String> dropped,
+            boolean isShared,
+            boolean hasRun) {}
 
     private final Situation situation;
     private final List<String> differences = new ArrayList<>();
@@ -201,6 +206,9 @@ final class ShapeComparison {
         Shape own = container.parts().get(name);
         boolean isDropped =
                 stored.status() == Shape.Status.RETIRED || situation.dropped().contains(path);
+        if (stored.since() > situation.activeVersion()) {
+            return own == null && situation.hasRun() ? stored : own;
+        }
         if (own == null) {
             return missing(path, name, stored, container, isDropped);
         }

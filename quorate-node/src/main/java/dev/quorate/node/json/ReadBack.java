@@ -129,7 +129,7 @@ public final class ReadBack {
         BigDecimal number = WrittenJson.numberOf(stored);
         BigDecimal other = WrittenJson.numberOf(now);
         boolean isSame =
-                number != null && other != null
+                (number != null && other != null)
                         ? number.compareTo(other) == 0
                         : stored.equals(now)
                                 || (stored.isNull() && now.isContainerNode() && now.isEmpty());

@@ -10,6 +10,7 @@ import dev.quorate.entity.Entity;
 import dev.quorate.entity.Sorted;
 import dev.quorate.message.Write;
 import dev.quorate.node.json.Shape;
+import dev.quorate.service.Since;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import java.util.List;
@@ -68,6 +69,7 @@ class ShapeComparisonTest {
                         ShapeComparison.shapeOf(program.type()),
                         new ShapeComparison.Situation(
                                 program.type().changes(),
+                                1,
                                 dropped,
                                 /* isShared= */ true,
                                 isRollback));
@@ -88,6 +90,14 @@ class ShapeComparisonTest {
         assertThat(start(account(new Aliased(0, null)))).contains("value.balance is renamed");
         assertThat(start(account(new Unread(0, null)))).contains("value.balance is missing");
         assertThat(start(account(new KeptName(0, null)))).isEmpty();
+    }
+
+    record Marked(int balance, String owner, @Since(2) long stars) {}
+
+    @Test
+    void aMarkedPartMayBeWithdrawnBeforeItsUse() {
+        assertThat(start(account(new Marked(0, null, 0)))).isEmpty();
+        assertThat(start(FIRST)).isEmpty();
     }
 
     record Listed(List<Long> balance, String owner) {}

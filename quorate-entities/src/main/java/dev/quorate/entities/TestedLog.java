@@ -80,7 +80,10 @@ final class TestedLog implements TestedOutbox.Log {
         boolean hasRun = programs.contains(deployed.shapes.digest());
         List<String> all =
                 new ArrayList<>(
-                        hasRun ? List.of() : deployed.shapes.differencesFrom(shapes.asBackup()));
+                        hasRun
+                                ? List.of()
+                                : deployed.shapes.differencesFrom(
+                                        shapes.asBackup(), /* isShared= */ true));
         next.types()
                 .forEach((name, type) ->
                         type.changes().required().stream()

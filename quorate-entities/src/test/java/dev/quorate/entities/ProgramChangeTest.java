@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -102,6 +103,53 @@ class ProgramChangeTest {
     }
 
     @Test
+    void unknownFieldsSurviveAWriteWithoutARead() {
+        assertThat(
+                        afterRollback(cart -> cart.set(new Cart("bo", List.of())))
+                                .<GiftCart>inspect("k", EntityView::get))
+                .isEqualTo(new GiftCart("bo", List.of(), "WINTER"));
+    }
+
+    record Invoice(long total) {
+        public boolean isPaid() {
+            return false;
+        }
+    }
+
+    record PaidInvoice(long total, boolean paid) {}
+
+    @Test
+    void aGetterOfTheEarlierProgramDoesNotReplaceAStoredField() {
+        Entity<Invoice> earlier =
+                running(Entity.of("cart", new Invoice(0)), one -> one.set(one.get()));
+        Entity<PaidInvoice> later =
+                running(
+                        Entity.of("cart", new PaidInvoice(0, false)),
+                        one -> one.set(new PaidInvoice(5, true)));
+        EntityTester<PaidInvoice> upgraded = EntityTester.of(earlier).deploy(later);
+        upgraded.ask("k", new Run());
+        EntityTester<Invoice> rolledBack = upgraded.deploy(earlier);
+        rolledBack.ask("k", new Run());
+
+        assertThat(rolledBack.deploy(later).<PaidInvoice>inspect("k", EntityView::get).paid())
+                .isTrue();
+    }
+
+    @JsonIgnoreProperties("name")
+    record Greet(@Nullable String first) implements Write<Void> {}
+
+    @Test
+    void aMessageFromBeforeASplitIsNotReadWithoutItsContent() {
+        EntityType type = Entity.of("user", 0L).onWrite(Greet.class, (_, _) -> null).type();
+        EntityType.Handler handler = type.handlerOf(new Greet(""));
+
+        assertThat(type.read(handler, Bytes.utf8("{\"name\":\"Ada L\",\"first\":\"Ada\"}")))
+                .isEqualTo(new Greet("Ada"));
+        assertThatThrownBy(() -> type.read(handler, Bytes.utf8("{\"name\":\"Ada L\"}")))
+                .hasMessageContaining("message Greet.name");
+    }
+
+    @Test
     void unknownFieldsFollowTheirObjects() {
         assertThat(cartAfter(cart -> new Cart("ada", cart.lines().reversed())).lines())
                 .containsExactly(PEN, BOOK);
@@ -112,20 +160,20 @@ class ProgramChangeTest {
                                         new Cart(
                                                 "ada",
                                                 List.of(
-                                                        new Line("ink"),
                                                         cart.lines().get(0),
-                                                        cart.lines().get(1))))
+                                                        cart.lines().get(1),
+                                                        new Line("ink"))))
                                 .lines())
-                .containsExactly(new GiftLine("ink", null, 0), BOOK, PEN);
+                .containsExactly(BOOK, PEN, new GiftLine("ink", null, 0));
 
         EntityTester<GiftCart> moved =
                 afterRollback(cart -> {
                     cart.put(HISTORY, 1L, cart.get());
-                    cart.set(cart.get());
+                    cart.set(new Cart("bo", cart.get().lines()));
                 });
         assertThat(moved.<Optional<GiftCart>>inspect("k", cart -> cart.get(GIFT_HISTORY, 1L)))
                 .contains(FULL);
-        assertThat(moved.<GiftCart>inspect("k", EntityView::get)).isEqualTo(FULL);
+        assertThat(moved.<GiftCart>inspect("k", EntityView::get).coupon()).isEqualTo("WINTER");
     }
 
     @Test
@@ -139,6 +187,13 @@ class ProgramChangeTest {
                                                 cart.get().lines().stream()
                                                         .map(one -> new Line(one.sku() + "s"))
                                                         .toList())),
+                        cart -> {
+                            cart.put(HISTORY, 1L, cart.get());
+                            cart.put(HISTORY, 2L, cart.get());
+                            Cart second = cart.get(HISTORY, 2L).orElseThrow();
+                            cart.put(HISTORY, 1L, new Cart("shifted", second.lines()));
+                            cart.delete();
+                        },
                         cart -> cart.send("cart", "other", new Archive(cart.get())),
                         cart -> {
                             Cart old = cart.get();

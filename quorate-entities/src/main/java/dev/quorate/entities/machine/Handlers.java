@@ -144,14 +144,7 @@ record Handlers(
                         : handle.type.read(handler, call.payload());
         EntityResult result;
         try {
-            result =
-                    run(
-                            what,
-                            handle,
-                            place,
-                            () ->
-                                    place.formatOf(handler.replies())
-                                            .encodeReply(handler.code().apply(handle, message)));
+            result = run(what, handle, place, () -> reply(handler, message, handle, place));
         } catch (UnknownCommand unreadable) {
             check.suspect(handle.name);
             if (place == Place.REPLICA) {
@@ -169,6 +162,18 @@ record Handlers(
             report("Exception in " + what, handle.name, error);
         }
         return result;
+    }
+
+    private static Bytes reply(
+            EntityType.Handler handler, Object message, ReadHandle handle, Place place) {
+        Object reply = handler.code().apply(handle, message);
+        Bytes encoded = place.formatOf(handler.replies()).encodeReply(reply);
+        if (place == Place.COPY
+                && handle instanceof WriteHandle write
+                && write.outgoing.kept != null) {
+            write.outgoing.kept.reply(handler.replies().codec(), reply);
+        }
+        return encoded;
     }
 
     /// Executes the handler of a timer.

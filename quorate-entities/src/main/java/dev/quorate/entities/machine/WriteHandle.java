@@ -1,5 +1,6 @@
 package dev.quorate.entities.machine;
 
+import dev.quorate.api.UnknownCommand;
 import dev.quorate.entity.Backfill;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityException.Kind;
@@ -40,6 +41,9 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
 
     /// Identifies the value, by an empty collection and key, or an element.
     private record Row(String collection, Bytes key) {}
+
+    /// The last stored bytes from which a write has nothing to keep.
+    private @Nullable Bytes lastRead;
 
     private int version;
     private int newCollections;
@@ -83,22 +87,31 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
             return type.formatOf(collection).decode(stored);
         }
         ReadBack.Result read = type.read(collection, stored);
+        lastRead = read.hasUnknownFields() ? null : stored;
         if (read.hasUnknownFields()) {
             outgoing.kept = Objects.requireNonNullElseGet(outgoing.kept, KeptFields::new);
-            outgoing.kept.read(new Row(collection, key), read);
+            outgoing.kept.read(new Row(collection, key), read, outgoing.keepsRetiredFields(type));
         }
         return read.value();
     }
 
-    private Bytes encode(Row row, Object next) {
+    /// @param old what the row has; null for nothing
+    private Bytes encode(Row row, @Nullable Bytes old, Object next) {
         StoredType format = type.formatOf(row.collection());
         Bytes encoded = outgoing.place().formatOf(format).encodeVerified(next);
         needs(format.codec().versionOf(next));
-        boolean keepsRetired = outgoing.keepsRetiredFields(type);
+        if (old != null && !old.equals(lastRead) && outgoing.place() != Handlers.Place.LOG) {
+            try {
+                var _ = this.<Object>decode(row.collection(), row.key(), old);
+            } catch (UnknownCommand _) {
+                // the handler has not asked for it, and so repairs it
+            }
+        }
+        var _ = outgoing.keepsRetiredFields(type); // the first write requests their end
         return outgoing.kept == null
                 ? encoded
                 : EntityLimits.require(
-                        outgoing.kept.write(row, format.codec(), next, encoded, keepsRetired),
+                        outgoing.kept.write(row, format.codec(), next, encoded),
                         format.bytesMax(),
                         format.what());
     }
@@ -129,10 +142,12 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
 
     private Optional<Object> repaired(Backfill.OfJson backfill, Bytes key, Bytes stored) {
         Bytes next = backfill.apply(stored);
-        return next.equals(stored)
-                ? Optional.empty()
-                : Optional.of(
-                        guard.load(() -> this.<Object>decode(backfill.collection(), key, next)));
+        if (next.equals(stored)) {
+            return Optional.empty();
+        }
+        Object decoded = guard.load(() -> this.<Object>decode(backfill.collection(), key, next));
+        lastRead = stored; // what the backfill has removed does not return
+        return Optional.of(decoded);
     }
 
     @Override
@@ -144,7 +159,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
     public Object set(Object next) {
         guard.run(() -> {
             tables.requireFit(type.name(), "", null, next, () -> value);
-            Bytes encoded = encode(new Row("", Bytes.EMPTY), next);
+            Bytes encoded = encode(new Row("", Bytes.EMPTY), value, next);
             guard.write(encoded.length());
             value = encoded;
         });
@@ -156,31 +171,34 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
         guard.run(() -> {
             EntityType.Elements formats = formatsOf(collection);
             Bytes encodedKey = formats.keys().encodeVerified(key);
-            tables.requireFit(
-                    type.name(),
-                    collection.name(),
-                    key,
-                    next,
-                    () -> element(parts.get(collection.name()), encodedKey));
+            Bytes old = element(parts.get(collection.name()), encodedKey);
+            tables.requireFit(type.name(), collection.name(), key, next, () -> old);
             var _ =
                     replace(
                             collection.name(),
                             encodedKey,
-                            encode(new Row(collection.name(), encodedKey), next));
+                            old,
+                            encode(new Row(collection.name(), encodedKey), old, next));
         });
     }
 
     @Override
     public <K> boolean remove(Sorted<K, ?> collection, K key) {
-        return guard.use(
-                () -> replace(collection.name(), formatsOf(collection).keys().encode(key), null));
+        return guard.use(() -> {
+            Bytes encodedKey = formatsOf(collection).keys().encode(key);
+            return replace(
+                    collection.name(),
+                    encodedKey,
+                    element(parts.get(collection.name()), encodedKey),
+                    null);
+        });
     }
 
     /// @param next null to remove the element
     /// @return whether it existed
-    private boolean replace(String collection, Bytes key, @Nullable Bytes next) {
+    private boolean replace(
+            String collection, Bytes key, @Nullable Bytes old, @Nullable Bytes next) {
         Part known = parts.get(collection);
-        Bytes old = element(known, key);
         if (old == null && next == null) {
             return false;
         }

@@ -209,8 +209,18 @@ public record ProgramRecord(
     /// The record in which those of some retired fields are dropped that all members have retired.
     ProgramRecord dropping(Collection<Step> fields, Collection<Long> members) {
         SortedSet<Step> gone = new TreeSet<>(dropped);
-        fields.stream().filter(step -> lacking(step, members).isEmpty()).forEach(gone::add);
+        fields.stream()
+                .filter(step -> lacking(step, members).isEmpty())
+                .filter(step -> !hasOpenBackfill(step.type()))
+                .forEach(gone::add);
         return new ProgramRecord(nodes, backfills, gone);
+    }
+
+    /// A backfill on JSON may still need a retired field.
+    private boolean hasOpenBackfill(String type) {
+        return nodes.values().stream()
+                .flatMap(Set::stream)
+                .anyMatch(step -> step.isBackfill() && step.type().equals(type) && !hasEnded(step));
     }
 
     Set<String> droppedIn(String type) {
@@ -233,14 +243,20 @@ public record ProgramRecord(
     ProgramRecord forBackup() {
         SortedMap<Step, BackfillProgress> ended = new TreeMap<>(backfills);
         ended.keySet().removeIf(step -> !hasEnded(step));
-        ended.replaceAll((_, _) -> BackfillProgress.of(BackfillProgress.State.RESTORED));
+        ended.replaceAll((_, own) ->
+                own.state() == BackfillProgress.State.FINAL
+                        ? own
+                        : BackfillProgress.of(BackfillProgress.State.RESTORED));
         return new ProgramRecord(new TreeMap<>(), ended, dropped);
     }
 
     /// The record for the data of a backup, which this program is fit to read.
     ProgramRecord restoring(ProgramRecord carried, Program program, Collection<Long> members) {
         SortedMap<Step, BackfillProgress> next = new TreeMap<>(carried.backfills);
-        next.keySet().removeIf(step -> !lacking(step, members).isEmpty());
+        next.entrySet()
+                .removeIf(one ->
+                        one.getValue().state() != BackfillProgress.State.FINAL
+                                && !lacking(one.getKey(), members).isEmpty());
         backfills.forEach((step, own) -> {
             if (own.state() == BackfillProgress.State.FINAL
                     && (carried.hasEnded(step) || program.required().contains(step))) {

@@ -26,7 +26,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,18 +125,16 @@ public final class ProgramShapes {
 
     /// Why this program must not load a backup with these shapes; empty if it may.
     public String refusalOfBackup(Map<String, Bytes> backup) {
-        return sentence(
-                "the backup has",
-                Stream.concat(
-                                differencesFrom(backup).stream(),
-                                rolloutIn(backup)
-                                        .unmet(declared(Map.of()), backup::containsKey)
-                                        .stream())
-                        .toList());
+        List<String> all = new ArrayList<>(differencesFrom(backup, /* isShared= */ false));
+        all.addAll(rolloutIn(backup).unmet(declared(Map.of()), backup::containsKey));
+        all.addAll(rolloutIn(backup).passed(declared(Map.of())));
+        return sentence("the backup has", all);
     }
 
     /// What this program would misread in data with the shapes of a backup.
-    public List<String> differencesFrom(Map<String, Bytes> backup) {
+    ///
+    /// @param isShared whether their program would run beside this one
+    public List<String> differencesFrom(Map<String, Bytes> backup, boolean isShared) {
         boolean hasWritten = digestsIn(backup.get(PROGRAMS_IN_BACKUP)).contains(digest);
         Map<String, ShapeComparison> compared = new TreeMap<>();
         backup.forEach((type, content) -> {
@@ -147,9 +144,11 @@ public final class ProgramShapes {
                         compare(
                                 type,
                                 decode(content),
-                                Objects.requireNonNull(host.types().get(type)).version(),
+                                isShared
+                                        ? 1
+                                        : Objects.requireNonNull(host.types().get(type)).version(),
                                 rolloutIn(backup),
-                                /* isShared= */ false,
+                                isShared,
                                 hasWritten));
             }
         });

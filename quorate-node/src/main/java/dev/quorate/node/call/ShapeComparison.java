@@ -54,6 +54,9 @@ final class ShapeComparison {
     private final SortedSet<String> renamed = new TreeSet<>();
     private final Shape merged;
 
+    /// Whether the present part is in the element of a set, or the key of a map.
+    private boolean isCompared;
+
     /// @param stored null if the cluster has none
     ShapeComparison(@Nullable Shape stored, Shape own, Situation situation) {
         this.situation = situation;
@@ -156,6 +159,13 @@ final class ShapeComparison {
         }
         SortedMap<String, Shape> parts = new TreeMap<>(own.parts());
         parts.values().removeIf(part -> part.status() == Shape.Status.RETIRED);
+        boolean wasCompared = isCompared;
+        isCompared |= own.kind().startsWith("a set") || path.endsWith("[key]");
+        parts.forEach((name, part) -> {
+            if (!stored.parts().containsKey(name) && part.aliases().isEmpty()) {
+                added(join(path, name), part);
+            }
+        });
         stored.parts()
                 .forEach((name, part) -> {
                     Shape kept = follow(join(path, name), name, part, own);
@@ -163,7 +173,22 @@ final class ShapeComparison {
                         parts.put(name, kept);
                     }
                 });
+        isCompared = wasCompared;
         return (situation.hasRun() ? stored : own).with(parts);
+    }
+
+    /// An earlier program cannot keep a constant or subtype that it lacks, nor tell elements apart
+    /// by an unknown field. So those must wait until all nodes have them.
+    private void added(String path, Shape own) {
+        boolean needsAllNodes =
+                own.role() == Shape.Role.ALTERNATIVE
+                        || (own.role() == Shape.Role.FIELD && isCompared);
+        if (needsAllNodes && situation.isShared() && own.since() <= situation.activeVersion()) {
+            differ(
+                    path,
+                    "is new, and other nodes could not read it",
+                    "mark it with @Since(%d)".formatted(situation.activeVersion() + 1));
+        }
     }
 
     private static String structureOf(Shape shape) {

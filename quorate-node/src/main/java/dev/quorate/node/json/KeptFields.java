@@ -7,11 +7,11 @@ import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.PrintableText;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,30 +21,19 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The stored fields that one call has read and its program does not know, and their way back into
+/// The stored fields that one call has met and its program does not know, and their way back into
 /// what it writes (rule V3). Not thread-safe.
 ///
-/// They follow their object wherever the handler puts it. A new object inherits them if it takes
-/// the place of one of its class, outside of lists that have changed.
+/// They follow their Java object, and stay in their place if a new object of its class takes that,
+/// as a column does in an `UPDATE`. A call is rejected if a new object could be the changed copy of
+/// another one.
 public final class KeptFields {
     /// The unknown fields of one object.
-    private static final class Carrier {
-        final Class<?> type;
-        final List<ReadBack.Unknown> fields = new ArrayList<>();
-
-        Carrier(Class<?> type) {
-            this.type = type;
-        }
-
-        /// Null if all are retired, which the program is free to lose.
-        @Nullable String firstName() {
-            return fields.stream()
-                    .filter(one -> !one.isRetired())
-                    .map(ReadBack.Unknown::name)
-                    .findFirst()
-                    .orElse(null);
-        }
-    }
+    ///
+    /// @param row in which it was stored
+    /// @param pointer to it in that row
+    private record Carrier(
+            Object row, String pointer, Class<?> type, List<ReadBack.Unknown> fields) {}
 
     /// A value or element as it was last read or written.
     ///
@@ -52,94 +41,97 @@ public final class KeptFields {
     private record Row(JsonNode tree, Map<String, Carrier> carriers) {}
 
     private final Map<Object, Row> rows = new HashMap<>();
-    private final Set<Carrier> all = new LinkedHashSet<>();
+    private final List<Carrier> all = new ArrayList<>();
 
     /// The objects of these rows that the handler has got, with or without a carrier.
     private final IdentityHashMap<Object, @Nullable Carrier> read = new IdentityHashMap<>();
 
-    /// The classes of other objects that it has written, which may be changed copies.
+    /// The classes of other objects that it has written.
     private final Set<Class<?>> created = new HashSet<>();
 
-    private @Nullable Carrier sent;
+    /// By class, the one whose place a changed object has taken.
+    private final Map<Class<?>, Carrier> replaced = new HashMap<>();
+
+    private @Nullable Carrier lost;
 
     /// Notes what a row has.
     ///
     /// @param row identifies it by `equals`
-    public void read(Object row, ReadBack.Result result) {
-        WrittenJson json = result.json;
-        if (json == null) {
-            return;
-        }
-        Row known = rows.get(row);
-        if (known == null) {
-            known = new Row(json.tree(), new LinkedHashMap<>());
-            for (ReadBack.Unknown field : result.unknown) {
-                Class<?> type =
-                        Objects.requireNonNull(json.owners().get(field.pointer())).getClass();
-                known.carriers()
-                        .computeIfAbsent(field.pointer(), _ -> new Carrier(type))
-                        .fields
-                        .add(field);
-            }
-            rows.put(row, known);
-            all.addAll(known.carriers().values());
-        }
-        Map<String, Carrier> carriers = known.carriers();
+    /// @param keepsRetired whether the fields that this program has retired are still needed
+    public void read(Object row, ReadBack.Result result, boolean keepsRetired) {
+        WrittenJson json = Objects.requireNonNull(result.json);
+        Map<String, Carrier> carriers =
+                rows.computeIfAbsent(
+                                row,
+                                _ -> new Row(json.tree(), carriersOf(row, result, keepsRetired)))
+                        .carriers();
         json.owners().forEach((pointer, owner) -> read.put(owner, carriers.get(pointer)));
     }
 
+    private Map<String, Carrier> carriersOf(
+            Object row, ReadBack.Result result, boolean keepsRetired) {
+        Map<String, Object> owners = Objects.requireNonNull(result.json).owners();
+        Map<String, Carrier> carriers = new LinkedHashMap<>();
+        for (ReadBack.Unknown field : result.unknown) {
+            if (keepsRetired || !field.isRetired()) {
+                Class<?> type = Objects.requireNonNull(owners.get(field.pointer())).getClass();
+                carriers.computeIfAbsent(
+                                field.pointer(),
+                                pointer -> new Carrier(row, pointer, type, new ArrayList<>()))
+                        .fields()
+                        .add(field);
+            }
+        }
+        all.addAll(carriers.values());
+        return carriers;
+    }
+
     /// Adds the unknown fields to the encoding of a row.
-    ///
-    /// @param keepsRetired whether other nodes may still use the fields that this program has
-    ///   retired
-    public Bytes write(
-            Object row, Codec<?> codec, Object value, Bytes encoded, boolean keepsRetired) {
+    public Bytes write(Object row, Codec<?> codec, Object value, Bytes encoded) {
         if (all.isEmpty() || !(codec instanceof JsonCodec<?> format)) {
             return encoded;
         }
         WrittenJson json = WrittenJson.of(format.writer(), value);
-        Map<String, Carrier> carriers = place(rows.get(row), json);
+        Row old = rows.get(row);
+        Map<String, Carrier> carriers = new LinkedHashMap<>();
+        json.owners()
+                .forEach((pointer, owner) -> {
+                    Carrier own =
+                            read.containsKey(owner)
+                                    ? read.get(owner)
+                                    : inherit(old, json.tree(), pointer, owner.getClass());
+                    if (own != null) {
+                        carriers.put(pointer, own);
+                    }
+                });
         rows.put(row, new Row(json.tree(), carriers));
         JsonNode whole = json.tree().deepCopy();
         carriers.forEach((pointer, carrier) -> {
-            for (ReadBack.Unknown field : carrier.fields) {
-                if (keepsRetired || !field.isRetired()) {
-                    var _ =
-                            ((ObjectNode) whole.at(pointer))
-                                    .putIfAbsent(field.name(), field.value());
-                }
+            for (ReadBack.Unknown field : carrier.fields()) {
+                var _ = ((ObjectNode) whole.at(pointer)).putIfAbsent(field.name(), field.value());
             }
         });
-        return whole.equals(json.tree()) ? encoded : WrittenJson.encode(whole);
+        return carriers.isEmpty() ? encoded : WrittenJson.encode(whole);
     }
 
-    private Map<String, Carrier> place(@Nullable Row old, WrittenJson json) {
-        Map<String, Carrier> placed = new LinkedHashMap<>();
-        json.owners()
-                .forEach((pointer, owner) -> {
-                    Carrier own = read.get(owner);
-                    if (own != null) {
-                        placed.put(pointer, own);
-                    }
-                });
-        Set<Carrier> followed = Set.copyOf(placed.values());
-        json.owners()
-                .forEach((pointer, owner) -> {
-                    if (read.containsKey(owner)) {
-                        return;
-                    }
-                    Carrier before = old == null ? null : old.carriers().get(pointer);
-                    if (old == null || before == null || followed.contains(before)) {
-                        created.add(owner.getClass());
-                    } else if (before.type == owner.getClass()
-                            && hasSameLists(
-                                    old.tree(), json.tree(), JsonPointer.compile(pointer))) {
-                        placed.put(pointer, before);
-                    } else {
-                        created.add(before.type);
-                    }
-                });
-        return placed;
+    /// The carrier whose place a new object takes; null for none.
+    private @Nullable Carrier inherit(
+            @Nullable Row old, JsonNode now, String pointer, Class<?> type) {
+        Carrier before = old == null ? null : old.carriers().get(pointer);
+        if (old == null || before == null) {
+            created.add(type);
+            return null;
+        }
+        if (before.type() != type || !hasSameLists(old.tree(), now, JsonPointer.compile(pointer))) {
+            created.add(before.type());
+            return null;
+        }
+        if (!old.tree().at(pointer).equals(now.at(pointer))) {
+            created.add(type);
+            Carrier other = replaced.put(type, before);
+            lost = other == null || other.equals(before) ? lost : before; // they may have swapped
+        }
+        return before;
     }
 
     /// Whether the lists on the way to an object have at most gained elements at their end.
@@ -156,16 +148,24 @@ public final class KeptFields {
 
     /// Notes a message or task, which has no room for unknown fields.
     public void send(Codec<?> codec, Object content) {
-        if (!all.isEmpty() && codec instanceof JsonCodec<?> format) {
-            for (Object owner : WrittenJson.of(format.writer(), content).owners().values()) {
-                Carrier own = read.get(owner);
-                if (own != null && own.firstName() != null) {
-                    sent = own;
-                } else if (!read.containsKey(owner)) {
-                    created.add(owner.getClass());
-                }
+        for (Object owner : ownersIn(codec, content)) {
+            Carrier own = read.get(owner);
+            lost = own == null ? lost : own;
+            if (!read.containsKey(owner)) {
+                created.add(owner.getClass());
             }
         }
+    }
+
+    /// Notes a reply within a transaction, which may store it elsewhere.
+    public void reply(Codec<?> codec, @Nullable Object content) {
+        ownersIn(codec, content).forEach(owner -> created.add(owner.getClass()));
+    }
+
+    private Collection<Object> ownersIn(Codec<?> codec, @Nullable Object content) {
+        return !all.isEmpty() && codec instanceof JsonCodec<?> format
+                ? WrittenJson.of(format.writer(), content).owners().values()
+                : List.of();
     }
 
     /// Notes that the rows which pass a test are removed.
@@ -173,25 +173,24 @@ public final class KeptFields {
         rows.keySet().removeIf(isRemoved);
     }
 
-    /// Why the call's writes would lose a field; empty if they do not. An object may go with its
-    /// fields, unless a new one may be its changed copy.
+    private boolean isInPlace(Carrier carrier) {
+        Row row = rows.get(carrier.row());
+        return row != null && carrier.equals(row.carriers().get(carrier.pointer()));
+    }
+
+    /// Why the call's writes may lose a field, or give it to another object; empty if they do not.
     public String whyLost() {
-        Set<Carrier> stored = new HashSet<>();
-        rows.values().forEach(row -> stored.addAll(row.carriers().values()));
         return Stream.concat(
-                        Stream.ofNullable(sent),
-                        all.stream()
-                                .filter(one -> !stored.contains(one) && created.contains(one.type)))
-                .filter(one -> one.firstName() != null)
+                        Stream.ofNullable(lost),
+                        all.stream().filter(one -> !isInPlace(one) && created.contains(one.type())))
                 .findFirst()
                 .map(one ->
                         ("the handler copies or replaces a %s, whose stored field \"%s\" this"
-                             + " program lacks and would lose: run the program that has it, or"
-                             + " retire it with @JsonIgnoreProperties")
+                             + " program lacks and may lose: run the program that has it, or"
+                             + " complete a rollout that retires it with @JsonIgnoreProperties")
                                 .formatted(
-                                        one.type.getSimpleName(),
-                                        PrintableText.line(
-                                                Objects.requireNonNull(one.firstName()))))
+                                        one.type().getSimpleName(),
+                                        PrintableText.line(one.fields().getFirst().name())))
                 .orElse("");
     }
 }

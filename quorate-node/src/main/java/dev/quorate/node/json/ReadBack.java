@@ -22,6 +22,7 @@ public final class ReadBack {
     private final JsonCodec<?> codec;
     private final WrittenJson again;
     private final Set<String> allowed;
+    private final boolean keepsUnknown;
     private final List<Unknown> unknown = new ArrayList<>();
 
     /// A stored field that the class of its object lacks.
@@ -58,7 +59,9 @@ public final class ReadBack {
         }
     }
 
-    private ReadBack(JsonCodec<?> codec, WrittenJson again, Set<String> allowed) {
+    private ReadBack(
+            JsonCodec<?> codec, WrittenJson again, Set<String> allowed, boolean keepsUnknown) {
+        this.keepsUnknown = keepsUnknown;
         this.codec = codec;
         this.again = again;
         this.allowed = allowed;
@@ -84,7 +87,8 @@ public final class ReadBack {
             return new Result(value, null, List.of());
         }
         JsonNode tree = WrittenJson.parse(stored.toUtf8());
-        ReadBack check = new ReadBack(json, WrittenJson.of(json.writer(), value), allowed);
+        ReadBack check =
+                new ReadBack(json, WrittenJson.of(json.writer(), value), allowed, keepsUnknown);
         String changed = check.compare(path, "", tree, check.again.tree());
         if (changed != null && !isInFormerMapping(json, value, tree, path, allowed)) {
             throw new IllegalArgumentException(
@@ -104,7 +108,12 @@ public final class ReadBack {
             Set<String> allowed) {
         JsonCodec<?> former = (JsonCodec<?>) codec.inClusterVersion(ClusterVersion.V5);
         try {
-            ReadBack check = new ReadBack(former, WrittenJson.of(former.writer(), value), allowed);
+            ReadBack check =
+                    new ReadBack(
+                            former,
+                            WrittenJson.of(former.writer(), value),
+                            allowed,
+                            /* keepsUnknown= */ true);
             return check.compare(path, "", stored, check.again.tree()) == null
                     && check.unknown.isEmpty();
         } catch (IllegalArgumentException _) {
@@ -228,7 +237,7 @@ public final class ReadBack {
         try {
             JsonNode tree = WrittenJson.parse(now);
             return stored.startsWith("{")
-                    && new ReadBack(codec, new WrittenJson(tree, Map.of()), Set.of())
+                    && new ReadBack(codec, new WrittenJson(tree, Map.of()), Set.of(), keepsUnknown)
                                     .compare("", "", WrittenJson.parse(stored), tree)
                             == null;
         } catch (RuntimeException _) {
@@ -248,7 +257,7 @@ public final class ReadBack {
             String own = path + "." + name;
             AnnotatedMember accessor = fields == null ? null : fields.stored().get(name);
             String changed = null;
-            if (fields != null && fields.derived().contains(name)) {
+            if (fields != null && fields.derived().contains(name) && now.has(name)) {
                 continue;
             } else if (now.has(name)) {
                 changed =
@@ -263,6 +272,15 @@ public final class ReadBack {
                 unknown.add(
                         new Unknown(
                                 pointer, name, field.getValue(), fields.retired().contains(name)));
+                changed =
+                        keepsUnknown
+                                        || !predates(
+                                                stored,
+                                                now,
+                                                field.getValue(),
+                                                fields.retired().contains(name))
+                                ? null
+                                : unlessAllowed(own);
             } else {
                 changed = compareOmitted(own, field.getValue(), accessor.getValue(owner));
             }
@@ -273,10 +291,19 @@ public final class ReadBack {
         return null;
     }
 
+    /// Whether a message has a retired field and lacks a present one, into which a backfill would
+    /// have moved its content.
+    private static boolean predates(
+            JsonNode stored, JsonNode now, JsonNode field, boolean isRetired) {
+        return isRetired
+                && !field.isNull()
+                && now.propertyStream().anyMatch(one -> !stored.has(one.getKey()));
+    }
+
     /// A field that the new encoding leaves out, since it is empty or has its default.
     private @Nullable String compareOmitted(String path, JsonNode stored, @Nullable Object value) {
         WrittenJson own = WrittenJson.of(codec.writer().forType(Object.class), value);
-        ReadBack check = new ReadBack(codec, own, allowed);
+        ReadBack check = new ReadBack(codec, own, allowed, keepsUnknown);
         String changed = check.compare(path, "", stored, own.tree());
         return changed == null && !check.unknown.isEmpty() ? path : changed;
     }

@@ -100,6 +100,20 @@ class ShapeComparisonTest {
         assertThat(start(FIRST)).isEmpty();
     }
 
+    record Accounts(Set<Account> all) {}
+
+    record UnmarkedAccounts(Set<Unmarked> all) {}
+
+    record MarkedAccounts(Set<Marked> all) {}
+
+    @Test
+    void aNewFieldInTheElementsOfASetWaitsForAllNodes() {
+        assertThat(start(account(new Accounts(Set.of())))).isEmpty();
+        assertThat(start(account(new UnmarkedAccounts(Set.of()))))
+                .contains("value.all[].stars is new");
+        assertThat(start(account(new MarkedAccounts(Set.of())))).isEmpty();
+    }
+
     record Listed(List<Long> balance, String owner) {}
 
     @Test
@@ -142,7 +156,10 @@ class ShapeComparisonTest {
         assertThat(start(account(new Named(null)))).isEmpty();
         assertThat(start(account(new Numbered(null))))
                 .contains("value.stage was an enum, and is an enum written as NUMBER");
-        assertThat(start(account(new Extended(null)))).isEmpty();
+        assertThat(start(account(new Extended(null))))
+                .contains("value.stage.CANCELLED is new", "@Since(2)");
+        assertThat(start(account(new Extended(null)).allowChange("value.stage.CANCELLED")))
+                .isEmpty();
         assertThat(start(account(new Named(null)))).contains("value.stage.CANCELLED is missing");
     }
 

@@ -95,6 +95,9 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
                         EntityException.Kind.UNSTORABLE,
                         what + " cannot be stored and read again: " + difference);
             }
+            if (!allowsUntyped) {
+                ReadBack.trust(codec, encoded);
+            }
             return encoded;
         } catch (RuntimeException failure) {
             throw unstorable(value, failure);

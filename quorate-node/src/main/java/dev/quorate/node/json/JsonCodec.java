@@ -71,11 +71,13 @@ record JsonCodec<T extends @Nullable Object>(
     /// @param format see [Codec#format]
     /// @param content writes only the properties that are in use
     /// @param beans the classes that [#fieldsOf] has described
+    /// @param id differs between all codecs of this JVM that are not variants of one
     record Evolution(
             SinceVersions versions,
             long format,
             ObjectWriter content,
-            Map<Class<?>, Optional<BeanFields>> beans) {}
+            Map<Class<?>, Optional<BeanFields>> beans,
+            long id) {}
 
     ObjectMapper mapper() {
         return (ObjectMapper) reader.getAttributes().getAttribute(CompositeKeys.MAPPER);

@@ -28,6 +28,7 @@ import dev.quorate.mapping.jackson2.ReportedFields;
 import dev.quorate.mapping.jackson2.SealedTypes;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.Hash64;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -35,6 +36,7 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -63,6 +65,8 @@ public final class JsonFormats {
     private record Strictness(Use use, boolean keepsDerived, boolean omitsEmpty) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(JsonFormats.class);
+
+    private static final AtomicLong CODECS = new AtomicLong();
 
     private final List<Module> modules;
     private final boolean areFound;
@@ -170,7 +174,8 @@ public final class JsonFormats {
                         new SinceVersions(mapper, check.version()),
                         use == Use.STATE ? check.retiredFields() : check.writtenFields(),
                         writer(content, type),
-                        new ConcurrentHashMap<>());
+                        new ConcurrentHashMap<>(),
+                        Hash64.of(0, CODECS.incrementAndGet()));
         if (use == Use.ROW) {
             return rowCodec(mapper, content, type, check, versions, exactness);
         }

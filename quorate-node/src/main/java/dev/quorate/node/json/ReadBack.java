@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
+import dev.quorate.types.Hash64;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,12 +14,17 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that a decoded value encodes to all that was stored (rule V2), and finds the stored
 /// fields that its classes do not have (rule V3).
 public final class ReadBack {
+    /// Hashes of encodings that are known to read back, each mixed with the id of its format. They
+    /// save the second encoding of all values that this JVM has written or read lately.
+    private static final AtomicLongArray KNOWN = new AtomicLongArray(1 << 18);
+
     private final JsonCodec<?> codec;
     private final WrittenJson again;
     private final Set<String> allowed;
@@ -83,7 +89,9 @@ public final class ReadBack {
             return new Result(codec.decode(stored), null, List.of());
         }
         Object value = keepsUnknown ? json.decodeWithoutUnknown(stored) : json.decode(stored);
-        if (json.hasEncoding(value, stored)) {
+        long hash = Hash64.of(json.evolution().id(), stored);
+        if (isKnown(hash) || json.hasEncoding(value, stored)) {
+            remember(hash);
             return new Result(value, null, List.of());
         }
         JsonNode tree = WrittenJson.parse(stored.toUtf8());
@@ -97,6 +105,25 @@ public final class ReadBack {
                             .formatted(changed));
         }
         return new Result(value, check.again, check.unknown);
+    }
+
+    /// Notes an encoding that was decoded to the value from which it came.
+    public static void trust(Codec<?> codec, Bytes encoded) {
+        if (codec instanceof JsonCodec<?> json) {
+            remember(Hash64.of(json.evolution().id(), encoded));
+        }
+    }
+
+    private static boolean isKnown(long hash) {
+        return KNOWN.getOpaque(slotOf(hash)) == (hash | 1);
+    }
+
+    private static void remember(long hash) {
+        KNOWN.setOpaque(slotOf(hash), hash | 1);
+    }
+
+    private static int slotOf(long hash) {
+        return (int) (hash >>> Integer.SIZE) & (KNOWN.length() - 1);
     }
 
     /// Releases before cluster version 7 wrote some keys and times in another form.

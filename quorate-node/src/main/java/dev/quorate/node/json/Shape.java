@@ -96,6 +96,14 @@ public record Shape(
         for (int left = in.count(1); left > 0; left--) {
             parts.put(in.text(), read(in));
         }
+        // it has kept the fields without a getter apart
+        parts.getOrDefault("\0more", of(""))
+                .parts()
+                .forEach((name, part) -> {
+                    if (part.role() == Role.FIELD) {
+                        parts.put(name, part);
+                    }
+                });
         parts.keySet().removeIf(name -> name.startsWith("\0"));
         return new Shape(kind, role, status, since, List.of(), parts);
     }

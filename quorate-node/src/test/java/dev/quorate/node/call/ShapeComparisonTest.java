@@ -14,6 +14,7 @@ import dev.quorate.service.Since;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -112,6 +113,23 @@ class ShapeComparisonTest {
         assertThat(start(account(new UnmarkedAccounts(Set.of()))))
                 .contains("value.all[].stars is new");
         assertThat(start(account(new MarkedAccounts(Set.of())))).isEmpty();
+    }
+
+    @Test
+    void aShapeOfVersion040HasItsFurtherFieldsAndNoFacts() {
+        Shape field = Shape.of("long").as(Shape.Role.FIELD);
+        Shape old =
+                Shape.of(
+                        "an object",
+                        Map.of(
+                                "\0format", Shape.of("").as(Shape.Role.FACT),
+                                "\0more",
+                                        Shape.of(
+                                                "further parts",
+                                                Map.of("eTag", field, "[1]", Shape.of("long")))));
+
+        assertThat(Shape.read(new BytesReader(old.writeTo(new BytesWriter()).finish())).parts())
+                .isEqualTo(Map.of("eTag", field));
     }
 
     record Listed(List<Long> balance, String owner) {}

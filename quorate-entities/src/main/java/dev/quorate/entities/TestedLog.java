@@ -83,7 +83,7 @@ final class TestedLog implements TestedOutbox.Log {
                         hasRun
                                 ? List.of()
                                 : deployed.shapes.differencesFrom(
-                                        shapes.asBackup(), /* isShared= */ true));
+                                        shapes.asBackup(), /* isShared= */ true, ended::contains));
         next.types()
                 .forEach((name, type) ->
                         type.changes().required().stream()

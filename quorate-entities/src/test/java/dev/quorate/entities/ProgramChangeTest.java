@@ -357,6 +357,22 @@ class ProgramChangeTest {
                 .isEqualTo("A");
     }
 
+    @JsonIgnoreProperties("cents")
+    record Balance(String text, long balance) {}
+
+    @Test
+    void aFieldIsNotRetiredBesideTheBackfillThatNeedsIt() {
+        Entity<Balance> converting =
+                running(Entity.of("cart", new Balance("", 0)), _ -> {})
+                        .backfillJson(
+                                "convert",
+                                json -> ((ObjectNode) json).set("balance", json.get("cents")));
+
+        assertThatThrownBy(() -> storing(new Note("", 0), new Note("a", 5)).deploy(converting))
+                .hasMessageContaining(
+                        "value.cents is retired before the backfill convert has ended");
+    }
+
     record User(String name, @JsonIgnore @Nullable String passwordHash) {}
 
     record Cached(String name, @Transient @Nullable String greeting) {}

@@ -1,5 +1,6 @@
 package dev.quorate.node.call;
 
+import dev.quorate.entity.Backfill;
 import dev.quorate.entity.Tasks;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -125,7 +127,10 @@ public final class ProgramShapes {
 
     /// Why this program must not load a backup with these shapes; empty if it may.
     public String refusalOfBackup(Map<String, Bytes> backup) {
-        List<String> all = new ArrayList<>(differencesFrom(backup, /* isShared= */ false));
+        List<String> all =
+                new ArrayList<>(
+                        differencesFrom(
+                                backup, /* isShared= */ false, rolloutIn(backup)::hasEnded));
         all.addAll(rolloutIn(backup).unmet(declared(Map.of()), backup::containsKey));
         all.addAll(rolloutIn(backup).passed(declared(Map.of())));
         return sentence("the backup has", all);
@@ -134,7 +139,8 @@ public final class ProgramShapes {
     /// What this program would misread in data with the shapes of a backup.
     ///
     /// @param isShared whether their program would run beside this one
-    public List<String> differencesFrom(Map<String, Bytes> backup, boolean isShared) {
+    public List<String> differencesFrom(
+            Map<String, Bytes> backup, boolean isShared, Predicate<ProgramRecord.Step> hasEnded) {
         boolean hasWritten = digestsIn(backup.get(PROGRAMS_IN_BACKUP)).contains(digest);
         Map<String, ShapeComparison> compared = new TreeMap<>();
         backup.forEach((type, content) -> {
@@ -152,7 +158,7 @@ public final class ProgramShapes {
                                 hasWritten));
             }
         });
-        return differencesIn(compared);
+        return differencesIn(compared, hasEnded);
     }
 
     /// The rollout of a cluster that takes the data of a backup.
@@ -175,7 +181,8 @@ public final class ProgramShapes {
     String refusal(MetadataView view) {
         hasRun = programs(view).contains(digest);
         Map<String, ShapeComparison> compared = compareAll(view);
-        List<String> all = new ArrayList<>(differencesIn(compared));
+        List<String> all =
+                new ArrayList<>(differencesIn(compared, ProgramRecord.in(view)::hasEnded));
         for (RegistryValue stored : view.registry().valuesOf(KIND, TYPES)) {
             String type = stored.key().member();
             if (!own.containsKey(type) && !hasRun && !host.retired().contains(type)) {
@@ -195,10 +202,24 @@ public final class ProgramShapes {
                 "the cluster stores", all.isEmpty() ? host.differencesInSamples(hasRun) : all);
     }
 
-    private static List<String> differencesIn(Map<String, ShapeComparison> compared) {
+    private List<String> differencesIn(
+            Map<String, ShapeComparison> compared, Predicate<ProgramRecord.Step> hasEnded) {
         List<String> all = new ArrayList<>();
-        compared.forEach((type, one) ->
-                one.differences().forEach(what -> all.add("in entity " + type + ", " + what)));
+        compared.forEach((type, one) -> {
+            one.differences().forEach(what -> all.add("in entity " + type + ", " + what));
+            for (Backfill backfill :
+                    Objects.requireNonNull(host.types().get(type)).changes().backfills()) {
+                // its handlers would meet entities whose content is still in that field
+                if (!one.retired().isEmpty()
+                        && !hasEnded.test(ProgramRecord.Step.backfill(type, backfill.name()))) {
+                    all.add(
+                            ("in entity %s, %s is retired before the backfill %s has ended: keep"
+                                 + " the field in this release, and retire it in one that requires"
+                                 + " the backfill")
+                                    .formatted(type, one.retired().first(), backfill.name()));
+                }
+            }
+        });
         return all;
     }
 

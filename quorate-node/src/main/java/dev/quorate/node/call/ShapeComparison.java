@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the shape of an entity's type with the stored one (rule V1). It refuses only what loses
@@ -163,7 +164,7 @@ final class ShapeComparison {
         isCompared |= own.kind().startsWith("a set") || path.endsWith("[key]");
         parts.forEach((name, part) -> {
             if (!stored.parts().containsKey(name) && part.aliases().isEmpty()) {
-                added(join(path, name), part);
+                added(join(path, name), part, own);
             }
         });
         stored.parts()
@@ -177,16 +178,21 @@ final class ShapeComparison {
         return (situation.hasRun() ? stored : own).with(parts);
     }
 
-    /// An earlier program cannot keep a constant or subtype that it lacks, nor tell elements apart
-    /// by an unknown field. So those must wait until all nodes have them.
-    private void added(String path, Shape own) {
+    /// An earlier program cannot keep a constant or subtype that it lacks, tell elements apart by
+    /// an unknown field, or see to which unwrapped object one belongs. So those must wait until all
+    /// nodes have them.
+    private void added(String path, Shape own, Shape container) {
+        boolean isFlattened =
+                Stream.concat(Stream.of(container), container.parts().values().stream())
+                        .anyMatch(one -> one.kind().contains(", unwrapped"));
         boolean needsAllNodes =
-                own.role() == Shape.Role.ALTERNATIVE
-                        || (own.role() == Shape.Role.FIELD && isCompared);
-        if (needsAllNodes && situation.isShared() && own.since() <= situation.activeVersion()) {
+                own.role() == Shape.Role.FIELD
+                        ? isFlattened || (isCompared && situation.isShared())
+                        : own.role() == Shape.Role.ALTERNATIVE && situation.isShared();
+        if (needsAllNodes && own.since() <= situation.activeVersion()) {
             differ(
                     path,
-                    "is new, and other nodes could not read it",
+                    "is new, and the earlier program could not keep it",
                     "mark it with @Since(%d)".formatted(situation.activeVersion() + 1));
         }
     }

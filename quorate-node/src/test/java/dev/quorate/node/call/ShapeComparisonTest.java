@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Sorted;
 import dev.quorate.message.Write;
@@ -130,6 +131,17 @@ class ShapeComparisonTest {
 
         assertThat(Shape.read(new BytesReader(old.writeTo(new BytesWriter()).finish())).parts())
                 .isEqualTo(Map.of("eTag", field));
+    }
+
+    record Flat(@JsonUnwrapped Account account) {}
+
+    record UnmarkedFlat(@JsonUnwrapped Unmarked account) {}
+
+    @Test
+    void aNewFieldOfAnUnwrappedObjectWaitsForAllNodes() {
+        assertThat(start(account(new Flat(new Account(0, null))))).isEmpty();
+        assertThat(start(account(new UnmarkedFlat(new Unmarked(0, null, 0)))))
+                .contains("value.account.stars is new");
     }
 
     record Listed(List<Long> balance, String owner) {}

@@ -254,7 +254,7 @@ class EntityOperationsIT {
                 NodeAdmin admin = admin(node)) {
             node.entity(before, "ada").withDeadline(LIMIT).ask(new Arm());
             await().atMost(LIMIT)
-                    .until(() -> ProgramShapes.stored(node.metadata().view(), "note") != null);
+                    .until(() -> ProgramShapes.isStored(node.metadata().view(), "note"));
             command(0, node, admin, "backup", backups);
         }
         Entity<Memo> after = Entity.of("note", new Memo("")).onWrite(Arm.class, (_, _) -> 0L);
@@ -300,7 +300,7 @@ class EntityOperationsIT {
         try (Quorate node = Quorate.startSingle(directory, Entities.of(BOOK))) {
             node.entity(BOOK, "cash").withDeadline(LIMIT).ask(new Ledger.Open("ada", 10));
             await().atMost(LIMIT)
-                    .until(() -> ProgramShapes.stored(node.metadata().view(), "book") != null);
+                    .until(() -> ProgramShapes.isStored(node.metadata().view(), "book"));
         }
         Entities without = Entities.of(Counter.COUNTER);
         assertThatThrownBy(() -> Quorate.startSingle(directory, without).close())

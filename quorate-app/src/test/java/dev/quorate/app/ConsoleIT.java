@@ -24,7 +24,6 @@ import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
-import dev.quorate.entity.wire.BackfillReport;
 import dev.quorate.message.Write;
 import dev.quorate.node.Quorate;
 import java.io.IOException;
@@ -292,7 +291,7 @@ class ConsoleIT {
                                                                 MARKUP + "#once", 1200, 4096)),
                                                 "",
                                                 List.of(
-                                                        new BackfillReport(
+                                                        new EntitiesService.ListedBackfill(
                                                                 "user", MARKUP, "running", 42, 0,
                                                                 List.of())))),
                                 ReportJson.write(

@@ -102,7 +102,7 @@ class EntityFeedTest {
                     .hasMessageContaining("--continuous");
             node.entity(CART, "ada").ask(new Put("tea", 1));
             await().atMost(Clusters.READY)
-                    .until(() -> ProgramShapes.stored(node.metadata().view(), "cart") != null);
+                    .until(() -> ProgramShapes.isStored(node.metadata().view(), "cart"));
             client.call(
                     new AdminEndpoint(admin.url(), AdminToken.read(home)),
                     AdminApi.ARCHIVE_START,

@@ -163,7 +163,7 @@ public final class EntityClient {
         for (int round = 1; others > 0 && round < ROUNDS_MAX; round++) {
             others = deleteOthers(type);
         }
-        if (entities + others == 0 && ProgramShapes.stored(zero.view(), type) != null) {
+        if (entities + others == 0 && ProgramShapes.isStored(zero.view(), type)) {
             Bytes entry = MetadataCodec.encode(ProgramShapes.removal(zero.view(), type));
             var _ =
                     Outcomes.applied(

@@ -23,12 +23,16 @@ public final class EntitiesService implements HttpService {
     ///
     /// @param unknown why the sizes are missing; otherwise empty
     public record EntitiesDocument(
-            List<ListedType> types, String unknown, List<BackfillReport> backfills) {
+            List<ListedType> types, String unknown, List<ListedBackfill> backfills) {
         /// A node of 0.4.0 lists no backfills.
         public EntitiesDocument {
             backfills = Objects.requireNonNullElse(backfills, List.of());
         }
     }
+
+    /// One backfill; see [BackfillReport].
+    public record ListedBackfill(
+            String type, String name, String state, int percent, long failed, List<Long> lacking) {}
 
     /// The entities of one type.
     ///
@@ -89,11 +93,23 @@ public final class EntitiesService implements HttpService {
                                             one.getValue().bytes()))
                             .toList(),
                     "",
-                    node.entityClient().backfills());
+                    backfills());
         } catch (RejectedException failure) {
-            return new EntitiesDocument(
-                    List.of(), failure.outcome().sentence(), node.entityClient().backfills());
+            return new EntitiesDocument(List.of(), failure.outcome().sentence(), backfills());
         }
+    }
+
+    private List<ListedBackfill> backfills() {
+        return node.entityClient().backfills().stream()
+                .map(one ->
+                        new ListedBackfill(
+                                one.type(),
+                                one.name(),
+                                one.state(),
+                                one.percent(),
+                                one.failed(),
+                                one.lacking()))
+                .toList();
     }
 
     private EntityDocument show(AdminRequests.EntitySelection which) throws IOException {

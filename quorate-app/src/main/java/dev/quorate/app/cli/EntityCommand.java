@@ -7,7 +7,6 @@ import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminRequests;
 import dev.quorate.admin.http.EntitiesService;
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.entity.wire.BackfillReport;
 import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -168,7 +167,7 @@ public final class EntityCommand implements Callable<Integer> {
                                 .collect(Collectors.joining()));
     }
 
-    private static String lineOf(BackfillReport backfill) {
+    private static String lineOf(EntitiesService.ListedBackfill backfill) {
         String progress =
                 switch (backfill.state()) {
                     case "running" -> ", " + backfill.percent() + " %";

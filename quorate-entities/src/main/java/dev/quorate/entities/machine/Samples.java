@@ -225,7 +225,7 @@ final class Samples {
                                                         : " and %d more samples"
                                                                 .formatted(places.size() - 1),
                                                 cause))));
-        return all;
+        return List.copyOf(all);
     }
 
     private String identity() {

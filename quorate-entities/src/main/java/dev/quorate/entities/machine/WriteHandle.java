@@ -100,7 +100,9 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
         StoredType format = type.formatOf(row.collection());
         Bytes encoded = outgoing.place().formatOf(format).encodeVerified(next);
         needs(format.codec().versionOf(next));
-        if (old != null && !old.equals(lastRead) && outgoing.place() != Handlers.Place.LOG) {
+        if (old != null
+                && !Objects.equals(old, lastRead)
+                && outgoing.place() != Handlers.Place.LOG) {
             try {
                 var _ = this.<Object>decode(row.collection(), row.key(), old);
             } catch (UnknownCommand _) {

@@ -91,9 +91,6 @@ final class SimFeedReader {
                             + transaction.position());
         }
         if (transaction.isSnapshot()) {
-            // older backups do not say which changes they contain
-
-            repeatedUntil = repeatedUntil;
             return;
         }
         if (!transaction.time().isAfter(last)) {

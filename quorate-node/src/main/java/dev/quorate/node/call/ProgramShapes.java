@@ -86,6 +86,11 @@ public final class ProgramShapes {
                 : new MetadataEntry.Batch(List.of(shape, rest.entryAfter(view)));
     }
 
+    /// Whether group 0 has the shape of a type.
+    public static boolean isStored(MetadataView view, String type) {
+        return view.registry().value(keyOf(type)) != null;
+    }
+
     /// The stored shape of a type; null if there is none.
     public static @Nullable Shape stored(MetadataView view, String type) {
         RegistryValue stored = view.registry().value(keyOf(type));

@@ -43,6 +43,8 @@ public final class FieldDigests {
 
     private FieldDigests() {}
 
+    /// The digests of a value.
+    ///
     /// @param path of the whole value, such as `value`
     public static SortedMap<String, Long> of(String path, @Nullable Object value) {
         FieldDigests all = new FieldDigests();
@@ -63,6 +65,7 @@ public final class FieldDigests {
         put(path + LEAF, position, Hash64.of(Bytes.utf8(text)) | 1);
     }
 
+    @SuppressWarnings("JavaUtilDate") // applications have it
     private void add(String path, long position, @Nullable Object value) {
         switch (value) {
             case null -> {

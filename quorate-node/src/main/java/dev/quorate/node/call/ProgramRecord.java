@@ -175,7 +175,7 @@ public record ProgramRecord(
 
     /// The backfills that have begun, or that a node has.
     public List<BackfillReport> report(Collection<Long> members) {
-        SortedSet<Step> all = new TreeSet<>(backfills.keySet());
+        Set<Step> all = new TreeSet<>(backfills.keySet());
         nodes.values().forEach(steps -> steps.stream().filter(Step::isBackfill).forEach(all::add));
         return all.stream()
                 .map(step -> {
@@ -209,10 +209,11 @@ public record ProgramRecord(
     /// The record in which those of some retired fields are dropped that all members have retired.
     ProgramRecord dropping(Collection<Step> fields, Collection<Long> members) {
         SortedSet<Step> gone = new TreeSet<>(dropped);
-        fields.stream()
-                .filter(step -> lacking(step, members).isEmpty())
-                .filter(step -> !hasOpenBackfill(step.type()))
-                .forEach(gone::add);
+        gone.addAll(
+                fields.stream()
+                        .filter(step -> lacking(step, members).isEmpty())
+                        .filter(step -> !hasOpenBackfill(step.type()))
+                        .toList());
         return new ProgramRecord(nodes, backfills, gone);
     }
 

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -54,7 +55,7 @@ public record BackfillProgress(
     public BackfillProgress after(
             List<Integer> vshards, Map<Integer, Integer> failed, String latest) {
         SortedMap<Integer, Integer> left = new TreeMap<>(failing);
-        vshards.forEach(left::remove);
+        left.keySet().removeAll(Set.copyOf(vshards));
         left.putAll(failed);
         int reached = Math.max(next, Collections.max(vshards) + 1);
         return new BackfillProgress(

@@ -12,10 +12,13 @@ import java.util.zip.InflaterInputStream;
 public final class Deflation {
     private Deflation() {}
 
+    /// Compresses bytes.
     public static Bytes deflate(Bytes plain) {
         return readAll(new DeflaterInputStream(new ByteArrayInputStream(plain.toByteArray())));
     }
 
+    /// Expands what [#deflate] has returned.
+    ///
     /// @throws UncheckedIOException if the bytes are damaged
     public static Bytes inflate(Bytes stored) {
         return readAll(new InflaterInputStream(new ByteArrayInputStream(stored.toByteArray())));

@@ -141,7 +141,6 @@ public final class BackupFiles {
     /// Completes the backup, after all vShards of the cut were written.
     ///
     /// @param changes see [BackupDescription#changes]
-    /// @param clusterVersion as of the cut, or later
     public StoredBackup publish(ClusterExport.Cut cut, ClusterId cluster, String changes)
             throws IOException {
         BackupManifest manifest = cut.manifest();

@@ -1,19 +1,16 @@
 package dev.quorate.mapping;
 
 import java.lang.reflect.Field;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The type of a property as Kotlin declares it. Java's reflection shows a `UInt` or a value class
-/// as the type that it wraps, and nothing about null. This uses `kotlin-reflect`, which Jackson's
-/// module for Kotlin brings.
+/// as the type that it wraps. This uses `kotlin-reflect`, which Jackson's module for Kotlin brings.
 ///
 /// @param type null for a type parameter
 /// @hidden
-public record KotlinType(@Nullable Class<?> type, boolean isNullable, List<KotlinType> arguments) {
+public record KotlinType(@Nullable Class<?> type) {
     /// The type of the property that a field backs; null if Kotlin has not declared it.
     public static @Nullable KotlinType of(Field field) {
         if (!TypeGraph.isKotlin(field.getDeclaringClass())) {
@@ -27,22 +24,17 @@ public record KotlinType(@Nullable Class<?> type, boolean isNullable, List<Kotli
                             .invoke(null, field);
             return property == null
                     ? null
-                    : of(loader, get(loader, "KCallable", "getReturnType", property));
+                    : of(
+                            loader,
+                            Objects.requireNonNull(
+                                    get(loader, "KCallable", "getReturnType", property)));
         } catch (ReflectiveOperationException | LinkageError withoutReflection) {
             return null;
         }
     }
 
-    private static KotlinType of(ClassLoader loader, @Nullable Object type)
+    private static KotlinType of(ClassLoader loader, Object type)
             throws ReflectiveOperationException {
-        if (type == null) {
-            return new KotlinType(null, true, List.of()); // a star
-        }
-        List<KotlinType> arguments = new ArrayList<>();
-        for (Object argument :
-                (List<?>) Objects.requireNonNull(get(loader, "KType", "getArguments", type))) {
-            arguments.add(of(loader, get(loader, "KTypeProjection", "getType", argument)));
-        }
         Object classifier = get(loader, "KType", "getClassifier", type);
         Class<?> kotlinClass = loader.loadClass("kotlin.reflect.KClass");
         return new KotlinType(
@@ -51,9 +43,7 @@ public record KotlinType(@Nullable Class<?> type, boolean isNullable, List<Kotli
                                 loader.loadClass("kotlin.jvm.JvmClassMappingKt")
                                         .getMethod("getJavaClass", kotlinClass)
                                         .invoke(null, classifier)
-                        : null,
-                Boolean.TRUE.equals(get(loader, "KType", "isMarkedNullable", type)),
-                arguments);
+                        : null);
     }
 
     private static @Nullable Object get(
@@ -80,32 +70,5 @@ public record KotlinType(@Nullable Class<?> type, boolean isNullable, List<Kotli
         KotlinType wrapped =
                 TypeGraph.fieldsOf(type).stream().findFirst().map(KotlinType::of).orElse(null);
         return wrapped == null ? "" : specialNumberIn(wrapped.type());
-    }
-
-    /// Whether its JSON may be null, as that of a value class is if it wraps null.
-    public boolean admitsNull() {
-        return isNullable || (type != null && wrapsNull(type));
-    }
-
-    /// Whether a class is a value class that may wrap null.
-    public static boolean wrapsNull(Class<?> type) {
-        return isValueClass(type)
-                && !type.getName().startsWith("kotlin.")
-                && TypeGraph.fieldsOf(type).stream()
-                        .map(KotlinType::of)
-                        .anyMatch(wrapped -> wrapped != null && wrapped.admitsNull());
-    }
-
-    /// The type arguments that may be null, at any depth, such as `2.1` in `Map<K, List<V?>>`.
-    public List<String> nullableArguments() {
-        List<String> places = new ArrayList<>();
-        for (int i = 0; i < arguments.size(); i++) {
-            String place = Integer.toString(i + 1);
-            if (arguments.get(i).isNullable()) {
-                places.add(place);
-            }
-            arguments.get(i).nullableArguments().forEach(inner -> places.add(place + "." + inner));
-        }
-        return places;
     }
 }

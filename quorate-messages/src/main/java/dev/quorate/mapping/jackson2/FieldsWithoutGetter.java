@@ -35,19 +35,6 @@ public final class FieldsWithoutGetter extends NopAnnotationIntrospector {
         this.writes = writes;
     }
 
-    /// The fields of a class that a mapper writes only because of this rule.
-    public static Set<String> of(ObjectMapper mapper, Class<?> type) {
-        return mapper
-                .getSerializationConfig()
-                .getAnnotationIntrospector()
-                .allIntrospectors()
-                .stream()
-                .filter(FieldsWithoutGetter.class::isInstance)
-                .findFirst()
-                .map(own -> ((FieldsWithoutGetter) own).namesIn(type))
-                .orElse(Set.of());
-    }
-
     private Set<String> namesIn(Class<?> type) {
         return MappingRules.mayHideFields(type)
                 ? known.computeIfAbsent(type, this::find)

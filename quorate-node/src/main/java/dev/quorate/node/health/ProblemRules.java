@@ -65,7 +65,8 @@ public final class ProblemRules {
                                                                 report.id(),
                                                                 RedactableText.mark(
                                                                         oldest.cause())),
-                                                "Solve the other problems first. Then see `quorate"
+                                                "Follow the remedy in that cause, or solve the"
+                                                        + " other problems first. Then see `quorate"
                                                         + " groups` for moves and `quorate"
                                                         + " transactions` for locks.")
                                         .begunAt(evidence.ago(oldest.millis()))

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// The program of a release, built from git history, with its own libraries.
-final class ReleasedProgram {
+public final class ReleasedProgram {
     /// The commit of the latest release, 0.4.0.
     static final String LATEST = "807f8c23";
 
@@ -30,7 +30,7 @@ final class ReleasedProgram {
         this.home = home;
     }
 
-    static ReleasedProgram latest() throws IOException {
+    public static ReleasedProgram latest() throws IOException {
         return build(LATEST);
     }
 
@@ -94,7 +94,7 @@ final class ReleasedProgram {
     }
 
     /// Starts the node in a directory.
-    NodeProcess start(Path directory) throws IOException {
+    public NodeProcess start(Path directory) throws IOException {
         return NodeProcess.start(
                 directory, command("start", "--quiet", "--dir", directory.toString()));
     }

@@ -51,6 +51,17 @@ class ReleasedDataIT {
         }
     }
 
+    /// Rule O2. In the manual mode, a leader that runs 0.4.0 would never raise the version.
+    @Test
+    void aNodeBesideAnUnfinalizedPredecessorRaisesTheVersionAndServes() throws Exception {
+        try (var data = new UnpackedRecording(directory, Recording.V0_2.archive, "store")) {
+            data.startBesideLatestRelease("store", 3, Recording.V0_2.version);
+
+            data.assertReplies(Files.readAllLines(directory.resolve("store/contents.txt")));
+            assertThat(data.admin().field("/v1/upgrade", "version")).isEqualTo("7");
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FIRST")
     void anInterruptedRestoreCanBeFinished(Recording release) throws Exception {

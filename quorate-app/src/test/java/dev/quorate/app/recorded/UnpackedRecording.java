@@ -5,8 +5,10 @@ import static dev.quorate.app.recorded.ReleaseRecorder.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.admin.NodeAdmin;
+import dev.quorate.app.ReleasedProgram;
 import dev.quorate.app.RunningNode;
 import dev.quorate.app.cluster.FreePorts;
+import dev.quorate.app.cluster.NodeProcess;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.types.ClusterVersion;
@@ -74,6 +76,31 @@ final class UnpackedRecording implements AutoCloseable {
 
     /// Starts all nodes of a store on free ports, and waits for their upgrade.
     void startStore(String part, int count) throws Exception {
+        for (Path directory : configureStore(part, count)) {
+            running.push(RunningNode.start(directory));
+        }
+        awaitUpgrade();
+    }
+
+    /// Starts all nodes of a store with 0.4.0, and then the first one with the current build.
+    ///
+    /// @param version the one that 0.4.0 keeps, in the manual mode
+    void startBesideLatestRelease(String part, int count, int version) throws Exception {
+        List<Path> directories = configureStore(part, count);
+        for (Path directory : directories) {
+            ProcessHandle node = ReleasedProgram.latest().start(directory).current().orElseThrow();
+            running.push(() -> NodeProcess.stop(node, Duration.ofMinutes(1)));
+        }
+        awaitStore();
+        assertThat(admin().field("/v1/upgrade", "version")).isEqualTo(Integer.toString(version));
+
+        running.pop().close();
+        running.push(RunningNode.start(directories.getLast()));
+    }
+
+    /// Returns the directories of the nodes, the first one last.
+    private List<Path> configureStore(String part, int count) throws IOException {
+        List<Path> directories = new ArrayList<>();
         List<String> links = Stream.generate(() -> address(ports.any())).limit(count).toList();
         for (int n = count; n >= 1; n--) {
             Path directory = home.resolve(part).resolve("node-" + n);
@@ -96,9 +123,9 @@ final class UnpackedRecording implements AutoCloseable {
                                     String.join(", ", links),
                                     address(ports.any()),
                                     address(plainPort)));
-            running.push(RunningNode.start(directory));
+            directories.add(directory);
         }
-        awaitUpgrade();
+        return directories;
     }
 
     /// Starts an application with an admin interface, and waits for its upgrade.

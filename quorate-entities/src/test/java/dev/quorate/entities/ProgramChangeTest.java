@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -371,6 +372,29 @@ class ProgramChangeTest {
         assertThatThrownBy(() -> storing(new Note("", 0), new Note("a", 5)).deploy(converting))
                 .hasMessageContaining(
                         "value.cents is retired before the backfill convert has ended");
+    }
+
+    /// Its last field leads to 2^40 paths.
+    static final class Shared {
+        public long count;
+        @JsonIgnore final Object graph = GRAPH;
+    }
+
+    private static final Object GRAPH =
+            Stream.iterate(List.<Object>of(), inner -> List.<Object>of(inner, inner))
+                    .skip(40)
+                    .findFirst()
+                    .orElseThrow();
+
+    @Test
+    void aSampleWithAVastGraphOfObjectsIsOnlyReadBack() {
+        Shared stored = new Shared();
+        stored.count = 7;
+        EntityTester<Shared> next =
+                storing(new Shared(), stored)
+                        .deploy(running(Entity.of("cart", new Shared()), _ -> {}));
+
+        assertThat(next.<Shared>inspect("k", EntityView::get).count).isEqualTo(7);
     }
 
     record User(String name, @JsonIgnore @Nullable String passwordHash) {}

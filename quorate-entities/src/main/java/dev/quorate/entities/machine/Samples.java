@@ -9,6 +9,7 @@ import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.Rows;
 import dev.quorate.node.call.Deflation;
 import dev.quorate.node.json.FieldDigests;
+import dev.quorate.service.DetachedKey;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -282,6 +283,9 @@ final class Samples {
         StoredValue.Decoded first = sample.decode(program);
         if (first == null) {
             return null;
+        }
+        if (first.value() instanceof DetachedKey) {
+            return new TreeMap<>(); // services have their own rules
         }
         SortedMap<String, Long> all = FieldDigests.of(first.path(), first.value());
         all.entrySet()

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class FieldDigests {
     private static final int DEPTH_MAX = 48;
 
+    /// A value with more parts has no digests. A field may lead to a whole library's objects.
+    private static final int PARTS_MAX = 20_000;
+
     /// Of a type with more constants or classes, only those that occur have a digest.
     private static final int VARIANTS_MAX = 32;
 
@@ -41,6 +44,8 @@ public final class FieldDigests {
     private final SortedMap<String, Long> digests = new TreeMap<>();
     private final Set<Object> enclosing = Collections.newSetFromMap(new IdentityHashMap<>());
 
+    private int parts;
+
     private FieldDigests() {}
 
     /// The digests of a value.
@@ -49,7 +54,7 @@ public final class FieldDigests {
     public static SortedMap<String, Long> of(String path, @Nullable Object value) {
         FieldDigests all = new FieldDigests();
         all.add(path, /* position= */ 1, value);
-        return all.digests;
+        return all.parts > PARTS_MAX ? new TreeMap<>() : all.digests;
     }
 
     /// The path in the name of a digest.
@@ -67,6 +72,9 @@ public final class FieldDigests {
 
     @SuppressWarnings("JavaUtilDate") // applications have it
     private void add(String path, long position, @Nullable Object value) {
+        if (++parts > PARTS_MAX) {
+            return;
+        }
         switch (value) {
             case null -> {
                 put(path + LEAF, position, 0);

@@ -459,6 +459,12 @@ public final class Simulation {
         return this;
     }
 
+    /// Fills a node's journal for a while, and leaves room for its states.
+    public Simulation fillJournal(NodeId id, Duration span) {
+        node(id).faults().fillJournal(span.toNanos());
+        return this;
+    }
+
     /// Flips a random stored bit of a node's journal between two writes. A bit of the last batch is
     /// spared until the journal has recorded that batch's fsync.
     public Simulation flipBit(NodeId id) {

@@ -87,6 +87,12 @@ public final class FaultyDisk {
         refusesState = true;
     }
 
+    /// Like [#fill], but states can still be saved.
+    void fillJournal(long nanos) {
+        fill(nanos);
+        refusesState = false;
+    }
+
     private void restoreSpace() {
         refusesState = false;
         disk.limit(CAPACITY_BYTES);

@@ -124,6 +124,12 @@ public final class NodeFaults {
         disk.fillCompletely(nanos);
     }
 
+    /// Like [#fillDisk], but the node can still save its states.
+    public void fillJournal(long nanos) {
+        event("journal full for " + nanos + " ns");
+        disk.fillJournal(nanos);
+    }
+
     /// Makes every write to the disk fail until the process restarts.
     void failDisk() {
         event("disk fails");

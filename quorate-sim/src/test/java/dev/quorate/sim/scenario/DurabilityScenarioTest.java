@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What must be durable, and when (rules R1 to R5, R8, R25). Clients use lists only, because they
@@ -179,11 +180,11 @@ class DurabilityScenarioTest {
     /// Rule R8: freeing space needs space, and after a failed fsync the kernel may have dropped the
     /// data.
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
-    void nodesWithFullDisksRejectWritesUntilThereIsSpace(int full) {
+    @CsvSource({"1, 1", "2, 2", "3, 4"}) // with three, the leader's must be full first
+    void nodesWithFullDisksRejectWritesUntilThereIsSpace(int full, long seed) {
         Simulation sim =
                 founded(
-                                full,
+                                seed,
                                 ScenarioSetup.withEndlessLogs(3)
                                         .withClients(40, Duration.ofMillis(1)))
                         // refused clients repeat their writes and do not read any more
@@ -199,7 +200,7 @@ class DurabilityScenarioTest {
             if (full < 3) { // a leader that makes room by compacting its log need not hand over
                 sim.fillDiskCompletely(node, span);
             } else { // reads need a state that can be brought up to date
-                sim.fillDisk(node, span);
+                sim.fillJournal(node, span);
             }
         }
         sim.runUntil("a write to be refused", () -> sim.refused(Outcome.Code.OVERLOADED) > 0, span);

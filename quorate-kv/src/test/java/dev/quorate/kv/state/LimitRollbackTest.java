@@ -120,7 +120,7 @@ class LimitRollbackTest {
                 "setrange @big 1000000 x",
                 "lua redis.call('hset', '@wide', 'f', redis.call('get', '@big'))");
         if (isArchived) {
-            on.record();
+            on.machine.apply(List.of(log.next(TestMachine.RECORD)));
         }
         try (var move = on.machine.copy(KeySlot.vshardOfSlot(TextLog.SLOT))) {
             move.next(Integer.MAX_VALUE);

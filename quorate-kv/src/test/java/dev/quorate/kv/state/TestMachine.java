@@ -29,6 +29,9 @@ import java.util.TreeMap;
 
 /// A state machine to which tests apply single entries, at log times that they choose.
 public final class TestMachine {
+    /// The command with which a machine begins to record changes for an archive.
+    static final Bytes RECORD = new ArchiveTick(0, 1 << 26).encode();
+
     final Engine engine;
     public final KvStateMachine machine;
     private int version = ClusterVersion.LATEST;
@@ -135,7 +138,7 @@ public final class TestMachine {
 
     /// Begins to record changes for an archive.
     public void record() {
-        machine.apply(List.of(next(new ArchiveTick(0, 1 << 26).encode())));
+        machine.apply(List.of(next(RECORD)));
     }
 
     /// All that was recorded.

@@ -44,11 +44,15 @@ final class TextLog {
     Command next(String line, int version) {
         if (line.startsWith("tick ")) {
             micros += 1_000 * Long.parseLong(line.substring(5));
-            return new Command(++index, ++micros, Bytes.EMPTY);
+            return next(Bytes.EMPTY);
         }
         KvWrite write = write(line);
         int least = write instanceof KvWrite.Batch ? ClusterVersion.V4 : ClusterVersion.V1;
-        return new Command(++index, ++micros, OldWrites.encode(write, Math.max(least, version)));
+        return next(OldWrites.encode(write, Math.max(least, version)));
+    }
+
+    Command next(Bytes command) {
+        return new Command(++index, ++micros, command);
     }
 
     static KvWrite write(String line) {

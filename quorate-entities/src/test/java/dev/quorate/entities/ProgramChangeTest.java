@@ -18,6 +18,7 @@ import dev.quorate.message.Transient;
 import dev.quorate.message.Write;
 import dev.quorate.node.RejectedException;
 import dev.quorate.types.Bytes;
+import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -304,6 +305,29 @@ class ProgramChangeTest {
         return note.get("text").asText().equals("refund")
                 ? ((ObjectNode) note).put("text", "back")
                 : note;
+    }
+
+    record Reading(double change, BigDecimal price, BigDecimal tax) {}
+
+    @Test
+    void aRepairChangesExactlyTheNumbersThatItSets() {
+        BigDecimal tax = new BigDecimal("0.12345678901234567890");
+        Reading initial = new Reading(0, BigDecimal.ZERO, BigDecimal.ZERO);
+        Reading stored = new Reading(-0.0, new BigDecimal("1.5"), tax);
+        Reading expected = new Reading(-0.0, new BigDecimal("1.50"), tax);
+        Entity<Reading> plain = running(Entity.of("cart", initial), _ -> {});
+        EntityTester<Reading> repairing =
+                storing(initial, stored)
+                        .deploy(
+                                plain.backfillJson(
+                                        "cents",
+                                        json ->
+                                                ((ObjectNode) json)
+                                                        .put("price", expected.price())));
+
+        repairing.backfill();
+
+        assertThat(repairing.<Reading>inspect("k", EntityView::get)).isEqualTo(expected);
     }
 
     @Test

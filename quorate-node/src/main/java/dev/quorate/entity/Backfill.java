@@ -1,11 +1,13 @@
 package dev.quorate.entity;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.quorate.types.Bytes;
+import java.io.IOException;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -26,18 +28,31 @@ public sealed interface Backfill {
             implements Backfill {
         private static final JsonMapper EXACT =
                 JsonMapper.builder()
-                        .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                         .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
                         .build();
 
-        /// The repaired JSON; the same bytes if nothing changes.
+        /// The repaired JSON; the same bytes if nothing changes. It compares texts, because trees
+        /// with 1.5 and 1.50 are equal.
         public Bytes apply(Bytes stored) {
-            try {
-                JsonNode before = EXACT.readTree(stored.toUtf8());
-                JsonNode after = repair.apply(before.deepCopy());
-                return before.equals(after) ? stored : Bytes.wrap(EXACT.writeValueAsBytes(after));
-            } catch (JsonProcessingException failure) {
+            try (JsonParser in = new ExactDecimals(EXACT.createParser(stored.toUtf8()))) {
+                JsonNode tree = EXACT.readValue(in, JsonNode.class);
+                byte[] before = EXACT.writeValueAsBytes(tree);
+                byte[] after = EXACT.writeValueAsBytes(repair.apply(tree));
+                return Arrays.equals(before, after) ? stored : Bytes.wrap(after);
+            } catch (IOException failure) {
                 throw new IllegalArgumentException("the stored value is no JSON", failure);
+            }
+        }
+
+        /// Reads fractions as `BigDecimal`, except -0.0, which that class lacks.
+        private static final class ExactDecimals extends JsonParserDelegate {
+            ExactDecimals(JsonParser source) {
+                super(source);
+            }
+
+            @Override
+            public NumberTypeFP getNumberTypeFP() throws IOException {
+                return getText().equals("-0.0") ? NumberTypeFP.DOUBLE64 : NumberTypeFP.BIG_DECIMAL;
             }
         }
     }

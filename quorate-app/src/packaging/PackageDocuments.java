@@ -200,7 +200,7 @@ final class PackageDocuments {
                         .replaceFirst("(?s).*Maintainer: ([^\n]*).*", "$1");
         return "quorate (%s) unstable; urgency=medium\n\n  * The changes are in NEWS.gz.\n\n -- %s  %s\n"
                 .formatted(
-                        version.replace("-SNAPSHOT", "~SNAPSHOT"),
+                        version.replace("-SNAPSHOT", "~snapshot"),
                         maintainer,
                         DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss Z", Locale.US)
                                 .format(OffsetDateTime.parse(time)));

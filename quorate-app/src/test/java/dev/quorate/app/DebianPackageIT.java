@@ -53,7 +53,7 @@ class DebianPackageIT {
                         "target",
                         "quorate_%s_%s.deb"
                                 .formatted(
-                                        BuildVersion.current().replace('-', '~'),
+                                        BuildVersion.current().replace("-SNAPSHOT", "~snapshot"),
                                         new String(architecture, UTF_8).strip()));
         assumeTrue(Files.exists(built), "packages need -Pfull, without -Dfast");
         return built.toAbsolutePath();

@@ -16,6 +16,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Enumeration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,16 +55,28 @@ class ClassPathModulesTest {
         }
     }
 
+    /// Hides the modules of other tests, with which the mutants share one class path.
+    private static final class OwnServices extends URLClassLoader {
+        OwnServices(Path directory, ClassLoader parent) throws IOException {
+            super(new URL[] {directory.toUri().toURL()}, parent);
+        }
+
+        @Override
+        public Enumeration<URL> getResources(String name) throws IOException {
+            return findResources(name);
+        }
+    }
+
     @Test
     void aModuleIsUsedOnlyWhereTheStandardFormatFails() throws IOException {
-        assertThatThrownBy(() -> Json.codec(Invoice.class)).hasMessageContaining("Invoice.sum");
-        Path services = Files.createDirectories(directory.resolve("META-INF/services"));
-        Files.writeString(
-                services.resolve("com.fasterxml.jackson.databind.Module"),
-                AmountModule.class.getName());
         ClassLoader before = Thread.currentThread().getContextClassLoader();
-        try (var loader = new URLClassLoader(new URL[] {directory.toUri().toURL()}, before)) {
+        try (var loader = new OwnServices(directory, before)) {
             Thread.currentThread().setContextClassLoader(loader);
+            assertThatThrownBy(() -> Json.codec(Invoice.class)).hasMessageContaining("Invoice.sum");
+            Path services = Files.createDirectories(directory.resolve("META-INF/services"));
+            Files.writeString(
+                    services.resolve("com.fasterxml.jackson.databind.Module"),
+                    AmountModule.class.getName());
             Invoice invoice = new Invoice(new Euros(5));
             Bytes released = Bytes.utf8("{\"sum\":\"5 EUR\"}");
             Codec<Invoice> found = Json.codec(Invoice.class);

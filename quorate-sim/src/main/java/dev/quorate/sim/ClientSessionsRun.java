@@ -328,7 +328,8 @@ final class ClientSessionsRun implements RegisterApplication {
         long before = clientEntries;
         simulation.run(Duration.ofSeconds(IDLE_SECONDS));
         long entries = clientEntries - before;
-        if (entries > (long) nodes.size() * IDLE_SECONDS
+        // a node's entries can be at both ends of the time
+        if (entries > nodes.size() * (IDLE_SECONDS + 1L)
                 || check.table().usage().sessions() != IDLE_SESSIONS) {
             throw cluster.unsafe(
                     "%d sessions are left after %d entries in %d s"

@@ -85,8 +85,10 @@ public final class IssuedNumbers {
         return entries;
     }
 
-    /// The entries that skip all numbers that lost entries may have issued.
-    public static List<MetadataEntry> skipping(MetadataView view) {
+    /// The entries that skip all numbers that lost entries may have issued. A restore may be among
+    /// those, so the gap is that of a restore.
+    public static List<MetadataEntry> skipping(MetadataView view, long nowMicros) {
+        long gap = gapAt(nowMicros);
         long highest =
                 view.registry().values().stream()
                         .filter(value -> value.key().kind().equals(SEQUENCE))
@@ -95,8 +97,8 @@ public final class IssuedNumbers {
         long surrogates = view.surrogateHighWater();
         return List.of(
                 new MetadataEntry.SetClusterSetting(
-                        FLOOR, Long.toString(Math.addExact(highest, GAP))),
-                new MetadataEntry.SurrogateAlloc(surrogates, Math.addExact(surrogates, GAP)));
+                        FLOOR, Long.toString(Math.addExact(highest, gap))),
+                new MetadataEntry.SurrogateAlloc(surrogates, Math.addExact(surrogates, gap)));
     }
 
     /// The number after which every sequence continues, also a new one.

@@ -286,7 +286,7 @@ final class RecoveryPlanner {
 
     /// Skips or ends what the lost entries of group 0 may have issued, used or withdrawn.
     private void allowForLostMetadata(List<MetadataEntry> entries) {
-        entries.addAll(IssuedNumbers.skipping(view));
+        entries.addAll(IssuedNumbers.skipping(view, survivors.nowMicros()));
         entries.addAll(ClientRules.afterLoss(view));
         entries.addAll(TokenRules.afterLoss(view, survivors.nodes()));
         String revived =

@@ -14,6 +14,9 @@ public interface Survivors {
     /// The nodes.
     List<NodeId> nodes();
 
+    /// The time of the recovery, in microseconds since the epoch.
+    long nowMicros();
+
     /// The replicas in a node's journal.
     List<StoredReplica> stored(NodeId node);
 

@@ -35,7 +35,8 @@ class IssuedNumbersTest {
                 put(
                         applied(
                                 survivor,
-                                new MetadataEntry.Batch(IssuedNumbers.skipping(survivor.view()))),
+                                new MetadataEntry.Batch(
+                                        IssuedNumbers.skipping(survivor.view(), 0))),
                         LOCK,
                         "");
 

@@ -105,6 +105,11 @@ class OwnerRepairTest {
         }
 
         @Override
+        public long nowMicros() {
+            return 0;
+        }
+
+        @Override
         public List<NodeId> nodes() {
             return List.of();
         }

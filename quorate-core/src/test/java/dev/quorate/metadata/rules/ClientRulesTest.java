@@ -263,7 +263,7 @@ class ClientRulesTest {
 
         state = survivor;
         nowMicros -= SECOND;
-        IssuedNumbers.skipping(state.view()).forEach(this::apply);
+        IssuedNumbers.skipping(state.view(), nowMicros).forEach(this::apply);
         ClientRules.afterLoss(state.view()).forEach(this::apply);
 
         assertThat(table().sessions()).isEmpty();

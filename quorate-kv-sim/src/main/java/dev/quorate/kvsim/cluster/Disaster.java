@@ -316,6 +316,12 @@ public final class Disaster implements Survivors {
         RecoveryWriter.write(decision, node -> open.computeIfAbsent(node, cluster::rewriteJournal));
     }
 
+    /// An operator needs longer than the clocks differ.
+    @Override
+    public long nowMicros() {
+        return cluster.simulation().trueTimeMicros() + 60_000_000;
+    }
+
     @Override
     public List<NodeId> nodes() {
         return survivors;

@@ -75,6 +75,11 @@ public record RecoveredService(SimService service) implements Disaster.Judge {
         }
 
         @Override
+        public long nowMicros() {
+            return real.nowMicros();
+        }
+
+        @Override
         public List<NodeId> nodes() {
             return real.nodes();
         }

@@ -108,6 +108,11 @@ public final class ClusterRecovery {
     private record Directories(List<SurvivingNode> all, StoppedMachines machines)
             implements Survivors {
         @Override
+        public long nowMicros() {
+            return System.currentTimeMillis() * 1_000;
+        }
+
+        @Override
         public List<NodeId> nodes() {
             return all.stream().map(node -> node.catalog().self()).toList();
         }

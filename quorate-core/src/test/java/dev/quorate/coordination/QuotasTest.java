@@ -12,7 +12,10 @@ import dev.quorate.coordination.CoordinationCall.Take;
 import dev.quorate.metadata.DescriptorChange;
 import dev.quorate.metadata.DescriptorId;
 import dev.quorate.metadata.MetadataQuota;
+import dev.quorate.metadata.RegistryChange;
+import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.SequenceEntries;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -53,6 +56,23 @@ class QuotasTest {
             nodes.two.done(new Drop(longName(i)));
         }
         nodes.one.done(another);
+    }
+
+    @Test
+    void entriesOfVersion4ShareOneQuota() {
+        nodes = new CoordinatedNodes(ClusterVersion.V4);
+        fillWithSequences();
+
+        RegistryKey key = new RegistryKey("setting", longName(-9_999), longName(0));
+        assertThat(
+                        nodes.apply(
+                                new RegistryChange.Put(
+                                        key,
+                                        Bytes.EMPTY,
+                                        /* owner= */ null,
+                                        RegistryChange.ABSENT)))
+                .asString()
+                .contains("the registry is full");
     }
 
     @Test

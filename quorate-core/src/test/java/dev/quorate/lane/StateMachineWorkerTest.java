@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.NotYet;
 import dev.quorate.api.StateMachine;
+import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.StorageFull;
 import dev.quorate.core.NodeEffect.Apply;
 import dev.quorate.core.NodeEffect.Drop;
@@ -35,6 +36,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Effects of state machines whose disk is full, that keep nothing durable, or that cannot answer a
 /// query yet.
@@ -273,8 +276,22 @@ class StateMachineWorkerTest {
                 .contains("QUERY_FAILED", "StackOverflowError");
     }
 
-    @Test
-    void aReadOfEarlierDataIsRefusedForAVShardOfAnotherGroupEvenBeforeAnyMoveIsKnown() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReadOfEarlierDataIsRefusedForAVShardOfAnotherGroupEvenBeforeAnyMoveIsKnown(
+            boolean isRouted) {
+        StateMachineFactory machines =
+                new StateMachineFactory() {
+                    @Override
+                    public SlotLog open(GroupId group) {
+                        return new SlotLog();
+                    }
+
+                    @Override
+                    public boolean hasOwnRouting() {
+                        return isRouted;
+                    }
+                };
         List<Member> members = List.of(new Member(new NodeId(1), new ReplicaId(1)));
         RoutingTable routing = RoutingTable.EMPTY;
         for (long id = 0; id <= 2; id++) {
@@ -283,7 +300,7 @@ class StateMachineWorkerTest {
         routing = routing.with(new VShardId(0), new GroupId(2), 1);
         StateMachineWorker sharded =
                 new MachineWorkers(
-                                _ -> new SlotLog(),
+                                machines,
                                 new NoSnapshots(),
                                 StateStore.NONE,
                                 CheckResources.WITHOUT_FILES,

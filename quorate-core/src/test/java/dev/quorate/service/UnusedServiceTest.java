@@ -7,13 +7,17 @@ import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesWriter;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// A service that no command has reached leaves nothing that would hinder a rollback.
 class UnusedServiceTest {
+    private static final HexFormat HEX = HexFormat.of();
+
     private final ServiceMachine old = new ServiceMachine(List.of(Counters.named("a")));
     private final ServiceMachine canary = withBoth();
 
@@ -59,6 +63,20 @@ class UnusedServiceTest {
         rollBack();
 
         assertThat(old.isMovable()).isTrue();
+    }
+
+    @Test
+    void itIsNotMarkedBeforeClusterVersionFive() {
+        // only the kind of its record of changes tells a piece of version 4 from a later one
+        String piece = HEX.formatHex(pieceOf(withBoth(), ClusterVersion.V4).toByteArray());
+        apply(canary, Bytes.wrap(HEX.parseHex(piece.replace(recordOfB(5), recordOfB(3)))));
+        rollBack();
+
+        assertThat(old.isMovable()).isFalse();
+    }
+
+    private static String recordOfB(int kind) {
+        return HEX.formatHex(new BytesWriter().text("b").text("").u8(kind).finish().toByteArray());
     }
 
     @Test

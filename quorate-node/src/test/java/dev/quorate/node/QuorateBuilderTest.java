@@ -143,12 +143,11 @@ class QuorateBuilderTest {
         Quorate first = node(0, 1).start();
         Quorate observer = begin(node(3, 1).setting("cluster.role", "observer")).await(LIMIT);
         try (first) {
-            var _ = begin(node(1, 1));
-            var _ = begin(node(2, 1));
+            List.of(begin(node(1, 1)), begin(node(2, 1))).forEach(joiner -> joiner.await(LIMIT));
 
             await().atMost(LIMIT)
-                    .until(() ->
-                            first.groupZero().view().routing().groups().stream()
+                    .untilAsserted(() ->
+                            assertThat(first.groupZero().view().routing().groups())
                                     .allMatch(group -> group.voters().size() == 3));
 
             NodeId id = observer.view().self();

@@ -23,8 +23,10 @@ import dev.quorate.kv.engine.RocksEngine;
 import dev.quorate.kv.engine.WriteSet;
 import dev.quorate.kv.machine.RowMachine;
 import dev.quorate.kv.machine.RowStorage;
+import dev.quorate.message.Message;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
+import dev.quorate.node.RejectedException;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.service.Since;
@@ -40,6 +42,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -202,6 +205,33 @@ class EntityMachineTest {
         assertThatThrownBy(() -> write("a", new Touch(0), null))
                 .isInstanceOf(UnknownCommand.class)
                 .hasMessageContaining("stars");
+    }
+
+    record Get() implements Read<Old> {}
+
+    record Put(Old value) implements Write<Long> {}
+
+    /// Rule V3: the transaction could go on to delete the original.
+    @Test
+    void aTransactionCannotMoveAnObjectWithoutItsUnknownField() {
+        run(storing(new Unmarked(1, 1)));
+        write("a", new Touch(0), null);
+        run(
+                Entity.of("t", new Old(0))
+                        .onRead(Get.class, (one, _) -> one.get())
+                        .onWrite(Put.class, (one, put) -> one.set(put.value()).count()));
+        EntityHost.Copy copy = Entities.of(type).inMemory().copy(access(), UserCode.UNREPORTED);
+        BiFunction<String, Message<?>, EntityResult> ask =
+                (key, message) ->
+                        copy.execute(
+                                EntityRequest.Call.of(type.type(), key, message, null), _ -> {});
+
+        assertThat(ask.apply("b", new Put(new Old(5)))).isInstanceOf(EntityResult.Value.class);
+        assertThat(ask.apply("a", new Get())).isInstanceOf(EntityResult.Value.class);
+        assertThat(ask.apply("a", new Put(new Old(2)))).isInstanceOf(EntityResult.Value.class);
+        assertThatThrownBy(() -> ask.apply("b", new Put(new Old(1))))
+                .isInstanceOf(RejectedException.class)
+                .hasMessageContaining("stored field \"stars\"");
     }
 
     /// Rule K8: otherwise the replica would skip what others apply.

@@ -198,6 +198,10 @@ class ProgramChangeTest {
                         },
                         cart -> cart.send("cart", "other", new Archive(cart.get())),
                         cart -> {
+                            cart.put(HISTORY, 1L, new Cart("closed", cart.get().lines()));
+                            cart.set(new Cart("", List.of()));
+                        },
+                        cart -> {
                             Cart old = cart.get();
                             cart.delete();
                             cart.put(HISTORY, 1L, new Cart("closed", old.lines()));

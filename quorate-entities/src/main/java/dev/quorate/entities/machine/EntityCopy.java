@@ -38,10 +38,8 @@ final class EntityCopy implements EntityHost.Copy {
         var _ = keys.entities().head(name);
         long micros = access.nextMicros();
         if (!handlers.of(call).isWrite()) {
-            return handlers.execute(
-                    call,
-                    handlers.open(call, keys.entities().source(), keys.rows(), micros),
-                    Handlers.Place.COPY);
+            return writes.execute(
+                    call, handlers.open(call, keys.entities().source(), keys.rows(), micros));
         }
         EntityResult result = writes.apply(call, micros);
         rows.wrote(name.slot());

@@ -43,6 +43,7 @@ final class EntityWrites {
     private final TimerNotes notes;
 
     private final OutboxRows outbox;
+    private final PartialReplies replies = new PartialReplies();
     private boolean limitsOutbox = true;
 
     // the work of the present tick or delivery
@@ -140,9 +141,15 @@ final class EntityWrites {
         return execute(
                 name,
                 call.version(),
-                handle -> handlers.execute(call, handle, place),
+                handle -> execute(call, handle),
                 reply -> EventContent.written(call, micros, reply),
                 micros);
+    }
+
+    /// Executes a message on an open entity.
+    EntityResult execute(Call call, ReadHandle handle) {
+        handle.replies = place == Place.COPY ? replies : null;
+        return handlers.execute(call, handle, place);
     }
 
     /// Executes a handler without a message. Watches see it like a timer.

@@ -97,10 +97,8 @@ final class GroupCopy implements EntityHost.Copy {
         if (!access(() -> handlers.of(call).isWrite())) {
             return access(() -> {
                 draft.slots().read(name.slot());
-                return handlers.execute(
-                        call,
-                        handlers.open(call, draft.source(), draft.rows(), micros),
-                        Handlers.Place.COPY);
+                return writes.execute(
+                        call, handlers.open(call, draft.source(), draft.rows(), micros));
             });
         }
         EntityResult result = access(() -> writes.apply(call, micros));

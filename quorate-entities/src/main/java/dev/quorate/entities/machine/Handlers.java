@@ -168,10 +168,8 @@ record Handlers(
             EntityType.Handler handler, Object message, ReadHandle handle, Place place) {
         Object reply = handler.code().apply(handle, message);
         Bytes encoded = place.formatOf(handler.replies()).encodeReply(reply);
-        if (place == Place.COPY
-                && handle instanceof WriteHandle write
-                && write.outgoing.kept != null) {
-            write.outgoing.kept.reply(handler.replies().codec(), reply);
+        if (handle.replies != null) {
+            handle.replies.note(handle, handler, message, reply);
         }
         return encoded;
     }

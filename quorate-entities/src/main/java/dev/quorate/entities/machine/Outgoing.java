@@ -91,6 +91,10 @@ final class Outgoing {
         return obstacle.isEmpty() && kept != null ? kept.whyLost() : obstacle;
     }
 
+    void reject(String sentence) {
+        obstacle = sentence;
+    }
+
     /// See [HandlerContext#keepsRetiredFields].
     boolean keepsRetiredFields(EntityType type) {
         return handlers.context().get().keepsRetiredFields(type.name());

@@ -15,10 +15,12 @@ import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityHead.Part;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.Rows;
+import dev.quorate.node.json.ReadBack;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +40,12 @@ sealed class ReadHandle implements EntityView<Object> permits WriteHandle {
     private final Rows rows;
     @Nullable Bytes value;
     long timerMicros;
+
+    /// Those of the call's transaction; null outside of one.
+    @Nullable PartialReplies replies;
+
+    /// Within a transaction, an unknown field of each class that was read with one.
+    final Map<Class<?>, String> partial = new HashMap<>(0);
 
     /// @throws UnknownCommand if a newer program has written the entity (rule K4)
     ReadHandle(
@@ -140,7 +148,15 @@ sealed class ReadHandle implements EntityView<Object> permits WriteHandle {
     /// @param collection empty for the value
     @SuppressWarnings("TypeParameterUnusedInFormals") // the signatures of Entity ensure the types
     <T> T decode(String collection, Bytes key, Bytes stored) {
-        return type.read(collection, stored).value();
+        return read(collection, stored).value();
+    }
+
+    final ReadBack.Result read(String collection, Bytes stored) {
+        ReadBack.Result read = type.read(collection, stored);
+        if (replies != null && read.hasUnknownFields()) {
+            read.forEachUnknown(partial::putIfAbsent);
+        }
+        return read;
     }
 
     final int vshard() {

@@ -86,7 +86,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
         if (outgoing.place() == Handlers.Place.LOG) {
             return type.formatOf(collection).decode(stored);
         }
-        ReadBack.Result read = type.read(collection, stored);
+        ReadBack.Result read = read(collection, stored);
         lastRead = read.hasUnknownFields() ? null : stored;
         if (read.hasUnknownFields()) {
             outgoing.kept = Objects.requireNonNullElseGet(outgoing.kept, KeptFields::new);

@@ -46,7 +46,7 @@ public final class KeptFields {
     /// The objects of these rows that the handler has got, with or without a carrier.
     private final IdentityHashMap<Object, @Nullable Carrier> read = new IdentityHashMap<>();
 
-    /// The classes of other objects that it has written.
+    /// The classes of other objects that it has written, except in the place of a carrier.
     private final Set<Class<?>> created = new HashSet<>();
 
     /// By class, the one whose place a changed object has taken.
@@ -127,7 +127,6 @@ public final class KeptFields {
             return null;
         }
         if (!old.tree().at(pointer).equals(now.at(pointer))) {
-            created.add(type);
             Carrier other = replaced.put(type, before);
             lost = other == null || other.equals(before) ? lost : before; // they may have swapped
         }
@@ -157,13 +156,14 @@ public final class KeptFields {
         }
     }
 
-    /// Notes a reply within a transaction, which may store it elsewhere.
-    public void reply(Codec<?> codec, @Nullable Object content) {
-        ownersIn(codec, content).forEach(owner -> created.add(owner.getClass()));
+    /// Whether a changed object of a class has taken the place of one with a carrier.
+    public boolean hasReplaced(Class<?> type) {
+        return replaced.containsKey(type);
     }
 
-    private Collection<Object> ownersIn(Codec<?> codec, @Nullable Object content) {
-        return !all.isEmpty() && codec instanceof JsonCodec<?> format
+    /// The Java objects of which a value consists.
+    public static Collection<Object> ownersIn(Codec<?> codec, @Nullable Object content) {
+        return codec instanceof JsonCodec<?> format
                 ? WrittenJson.of(format.writer(), content).owners().values()
                 : List.of();
     }
@@ -173,24 +173,28 @@ public final class KeptFields {
         rows.keySet().removeIf(isRemoved);
     }
 
-    private boolean isInPlace(Carrier carrier) {
+    /// Whether a new object may be the copy of one that has gone, or was replaced.
+    private boolean mayBeCopied(Carrier carrier) {
         Row row = rows.get(carrier.row());
-        return row != null && carrier.equals(row.carriers().get(carrier.pointer()));
+        Carrier former = replaced.get(carrier.type());
+        return row != null && carrier.equals(row.carriers().get(carrier.pointer()))
+                ? carrier.equals(former) && created.contains(carrier.type())
+                : former != null || created.contains(carrier.type());
     }
 
     /// Why the call's writes may lose a field, or give it to another object; empty if they do not.
     public String whyLost() {
-        return Stream.concat(
-                        Stream.ofNullable(lost),
-                        all.stream().filter(one -> !isInPlace(one) && created.contains(one.type())))
+        return Stream.concat(Stream.ofNullable(lost), all.stream().filter(this::mayBeCopied))
                 .findFirst()
-                .map(one ->
-                        ("the handler copies or replaces a %s, whose stored field \"%s\" this"
-                             + " program lacks and may lose: run the program that has it, or"
-                             + " complete a rollout that retires it with @JsonIgnoreProperties")
-                                .formatted(
-                                        one.type().getSimpleName(),
-                                        PrintableText.line(one.fields().getFirst().name())))
+                .map(one -> whyLost(one.type(), one.fields().getFirst().name()))
                 .orElse("");
+    }
+
+    /// The sentence for a write that may lose a field of a class.
+    public static String whyLost(Class<?> type, String field) {
+        return ("the write copies or replaces a %s, whose stored field \"%s\" this program lacks"
+                        + " and may lose: run the program that has it, or complete a rollout that"
+                        + " retires it with @JsonIgnoreProperties")
+                .formatted(type.getSimpleName(), PrintableText.line(field));
     }
 }

@@ -13,8 +13,10 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,17 @@ public final class ReadBack {
         /// Whether the stored JSON has fields that the classes lack.
         public boolean hasUnknownFields() {
             return !unknown.isEmpty();
+        }
+
+        /// Gives each unknown field that is not retired, with the class of its object.
+        public void forEachUnknown(BiConsumer<Class<?>, String> visitor) {
+            for (Unknown field : unknown) {
+                if (json != null && !field.isRetired()) {
+                    visitor.accept(
+                            Objects.requireNonNull(json.owners().get(field.pointer())).getClass(),
+                            field.name());
+                }
+            }
         }
 
         /// The value, as the caller's type.

@@ -121,7 +121,13 @@ final class SortingWriter extends ContainerSerializer<Object> implements Context
     public void serializeWithType(
             Object value, JsonGenerator out, SerializerProvider provider, TypeSerializer types)
             throws IOException {
-        plain.serializeWithType(sorted(value, provider), out, provider, types);
+        Object sorted = sorted(value, provider);
+        // the JSON names its class
+        plain.serializeWithType(
+                sorted instanceof SortedElements all ? new ArrayList<>(all) : sorted,
+                out,
+                provider,
+                types);
     }
 
     @Override

@@ -119,18 +119,15 @@ final class ProgramGenerator {
             type.members.add(annotated(new Member(field, anyType(depth)), type));
         }
         switch (random.nextInt(20)) {
-            case 0 -> {
+            case 0, 1 -> {
                 type.annotations =
-                        program.isKotlin
-                                ? "@JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy::class)"
-                                : "@JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)";
+                        "@JsonNaming(PropertyNamingStrategies.%sCaseStrategy%sclass)"
+                                .formatted(
+                                        pick(List.of("Snake", "Kebab")),
+                                        program.isKotlin ? "::" : ".");
                 program.needsJackson2 = true;
                 program.isLossy |= type.style == Style.LOMBOK_BUILDER;
             }
-            case 1 ->
-                    type.annotations =
-                            "@tools.jackson.databind.annotation.JsonNaming(tools.jackson.databind.PropertyNamingStrategies.KebabCaseStrategy"
-                                    + (program.isKotlin ? "::class)" : ".class)");
             case 2 -> type.annotations = "@JsonInclude(JsonInclude.Include.NON_NULL)";
             case 3 -> type.annotations = "@JsonIgnoreProperties(ignoreUnknown = true)";
             case 4 -> lossy(() -> type.annotations = "@JsonInclude(JsonInclude.Include.NON_EMPTY)");

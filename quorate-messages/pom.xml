@@ -10,17 +10,11 @@
   <name>quorate-messages</name>
   <description>The types of messages that nodes and clients of Quorate share.</description>
 
-  <properties>
-    <!-- programs that are not nodes share these types -->
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- for the shared mapping; locks need no JSON, and applications bring their own version -->
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
   </dependencies>
 </project>

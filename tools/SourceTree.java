@@ -19,7 +19,7 @@ import javax.tools.ToolProvider;
 /// in the module's `target/lint`, where Maven's profile `lint` has written the class path.
 ///
 /// @param libraries jars, and the classes of the trees that it depends on
-record SourceTree(Path module, boolean isTest, String release, List<Path> libraries) {
+record SourceTree(Path module, boolean isTest,  List<Path> libraries) {
     private static final Path CLASSES = Path.of("target/lint/classes");
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
 
@@ -43,15 +43,15 @@ record SourceTree(Path module, boolean isTest, String release, List<Path> librar
                 read(entry.getParent().getParent().getParent(), modules);
             }
         }
-        String release = elements(module, "maven.compiler.release").findFirst().orElse("25");
+        
         modules.put(
                 module,
                 List.of(
-                        new SourceTree(module, false, release, libraries),
+                        new SourceTree(module, false, libraries),
                         new SourceTree(
                                 module,
                                 true,
-                                elements(module, "maven.compiler.testRelease").findFirst().orElse(release),
+                                
                                 Stream.concat(Stream.of(module.resolve(CLASSES)), libraries.stream()).toList())));
     }
 
@@ -90,7 +90,7 @@ record SourceTree(Path module, boolean isTest, String release, List<Path> librar
     /// @return whether there was none
     boolean compile(Collection<Path> units, List<String> ownOptions) throws IOException {
         List<String> options = new ArrayList<>(ownOptions);
-        options.addAll(List.of("-g", "-proc:none", "-implicit:none", "-Xpkginfo:always", "--release", release));
+        options.addAll(List.of("-g", "-proc:none", "-implicit:none", "-Xpkginfo:always"));
         if (elements(module, "maven.compiler.parameters").findAny().isPresent()) {
             options.add("-parameters");
         }

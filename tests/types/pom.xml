@@ -23,9 +23,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-entities</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-listener</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson3.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>tools.jackson.module</groupId><artifactId>jackson-module-kotlin</artifactId><version>${jackson3.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>com.fasterxml.jackson.module</groupId><artifactId>jackson-module-kotlin</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>tools.jackson.module</groupId><artifactId>jackson-module-kotlin</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>${kotlin.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-reflect</artifactId><version>${kotlin.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-compiler-embeddable</artifactId><version>${kotlin.version}</version><scope>test</scope></dependency>

@@ -18,13 +18,13 @@ module dev.quorate.admin {
 
     exports dev.quorate.admin;
     exports dev.quorate.admin.backup to
-            com.fasterxml.jackson.databind,
+            tools.jackson.databind,
             quorate.app;
     exports dev.quorate.admin.doctor to
-            com.fasterxml.jackson.databind,
+            tools.jackson.databind,
             quorate.app;
     exports dev.quorate.admin.events to
-            com.fasterxml.jackson.databind,
+            tools.jackson.databind,
             quorate.app;
     exports dev.quorate.admin.files to
             quorate.app;
@@ -34,5 +34,5 @@ module dev.quorate.admin {
             quorate.app;
 
     opens dev.quorate.admin.http to
-            com.fasterxml.jackson.databind;
+            tools.jackson.databind;
 }

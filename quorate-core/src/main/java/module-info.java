@@ -34,7 +34,7 @@ module dev.quorate.core {
             dev.quorate.node,
             dev.quorate.sim;
     exports dev.quorate.enrolment to
-            com.fasterxml.jackson.databind,
+            tools.jackson.databind,
             dev.quorate.node,
             dev.quorate.sim,
             dev.quorate.transport;

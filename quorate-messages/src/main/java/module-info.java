@@ -4,8 +4,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 module dev.quorate.message {
     requires static transitive org.jspecify;
-    requires static com.fasterxml.jackson.annotation;
-    requires static com.fasterxml.jackson.databind;
+    requires transitive tools.jackson.databind;
 
     exports dev.quorate.changes;
     exports dev.quorate.lock;
@@ -14,7 +13,4 @@ module dev.quorate.message {
             dev.quorate.client,
             dev.quorate.node,
             dev.quorate.indexes;
-    exports dev.quorate.mapping.jackson2 to
-            dev.quorate.client,
-            dev.quorate.node;
 }

@@ -1,17 +1,14 @@
 import org.jspecify.annotations.NullMarked;
 
 /// The embedding API. An application opens the packages of its commands and states to
-/// `com.fasterxml.jackson.databind`.
+/// `tools.jackson.databind`.
 @NullMarked
 module dev.quorate.node {
     requires transitive dev.quorate.message;
     requires transitive dev.quorate.storage;
     requires transitive dev.quorate.transport;
-    requires transitive com.fasterxml.jackson.databind;
-    requires com.fasterxml.jackson.dataformat.toml;
-    requires com.fasterxml.jackson.datatype.jdk8;
-    requires com.fasterxml.jackson.datatype.jsr310;
-    requires com.fasterxml.jackson.module.paramnames;
+    requires transitive tools.jackson.databind;
+    requires tools.jackson.dataformat.toml;
     requires jdk.management;
     requires jdk.unsupported;
     requires org.jctools.core;
@@ -24,7 +21,7 @@ module dev.quorate.node {
     exports dev.quorate.node.directory;
     exports dev.quorate.node.identity;
     exports dev.quorate.entity.wire to
-            com.fasterxml.jackson.databind,
+            tools.jackson.databind,
             dev.quorate.admin,
             dev.quorate.entities,
             dev.quorate.rows;
@@ -34,7 +31,7 @@ module dev.quorate.node {
             dev.quorate.admin,
             quorate.app;
     exports dev.quorate.node.archive to
-            com.fasterxml.jackson.databind,
+            tools.jackson.databind,
             dev.quorate.admin,
             dev.quorate.entities,
             quorate.app;
@@ -58,7 +55,7 @@ module dev.quorate.node {
     exports dev.quorate.node.formation to
             quorate.app;
     exports dev.quorate.node.health to
-            com.fasterxml.jackson.databind,
+            tools.jackson.databind,
             dev.quorate.admin,
             quorate.app;
     exports dev.quorate.node.json to

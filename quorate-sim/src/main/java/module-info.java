@@ -8,5 +8,5 @@ module dev.quorate.sim {
     exports dev.quorate.sim;
 
     opens dev.quorate.sim.workload to
-            com.fasterxml.jackson.databind;
+            tools.jackson.databind;
 }

@@ -3,5 +3,5 @@ module acme {
     requires java.net.http;
 
     opens acme to
-            com.fasterxml.jackson.databind;
+            tools.jackson.databind;
 }

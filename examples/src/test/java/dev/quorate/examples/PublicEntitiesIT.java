@@ -10,8 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.admin.NodeAdmin;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
@@ -57,6 +55,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.util.GeometryFixer;
 import org.locationtech.jts.io.WKTReader;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Public data sets as entities, before and after a restore to a point in time. `docs/TESTING.md`
 /// has their sources.
@@ -166,7 +166,7 @@ class PublicEntitiesIT {
                         .readTree(read("flights/flights-20k.json"))
                         .valueStream()
                         .map(one ->
-                                new Flight(one.get("origin").asText(), one.get("delay").asLong()))
+                                new Flight(one.get("origin").asString(), one.get("delay").asLong()))
                         .toList());
         // names and cities may have commas, so the state is counted from the end
         write(
@@ -369,7 +369,7 @@ class PublicEntitiesIT {
                         GeometryFixer.fix(
                                 new WKTReader()
                                         .read(
-                                                geometry.get("type").asText()
+                                                geometry.get("type").asString()
                                                         + (points.startsWith("(")
                                                                 ? points
                                                                 : "(" + points + ")"))));

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.admin.NodeAdmin;
 import dev.quorate.entities.Entities;
 import dev.quorate.entities.EntityTester;
@@ -38,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The shop splits the description of its stock into a title and details, on three nodes under
 /// load, with a rollback in between.
@@ -258,7 +258,7 @@ class ShopBackfillIT {
                                 ((ObjectNode) json)
                                         .put(
                                                 "description",
-                                                json.get("description").asText().strip()));
+                                                json.get("description").asString().strip()));
         Path home = directory.resolve("node");
         Path backup = directory.resolve("backup");
         try (Quorate node = Quorate.startSingle(home, Shop.ENTITIES);

@@ -1,6 +1,5 @@
 package dev.quorate.app;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.admin.http.AdminRoutes;
@@ -23,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import tools.jackson.databind.ObjectMapper;
 
 /// A node with `cluster.founders` before it belongs to a cluster. It has no admin interface yet, so
 /// a small server answers the probes on `admin.listen` (rule F5).

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.quorate.admin.http.ActionResult;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
@@ -23,6 +22,7 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Commands and routes that get the address of one node only, which does not lead group 0.
 final class AnyNodeCases {

@@ -1,7 +1,5 @@
 package dev.quorate.app;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -19,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Headless Chromium with an empty profile, controlled over the WebDriver protocol.
 final class Browser implements AutoCloseable {
@@ -53,7 +53,7 @@ final class Browser implements AutoCloseable {
                         Map.of("browser", "ALL"));
         JsonNode created =
                 post(url + "/session", Map.of("capabilities", Map.of("alwaysMatch", wanted)));
-        session = url + "/session/" + created.get("sessionId").asText();
+        session = url + "/session/" + created.get("sessionId").asString();
     }
 
     /// Whether Chromium and its driver are on the PATH.
@@ -117,7 +117,7 @@ final class Browser implements AutoCloseable {
     List<String> log() throws IOException {
         List<String> messages = new ArrayList<>();
         post(session + "/se/log", Map.of("type", "browser"))
-                .forEach(entry -> messages.add(entry.get("message").asText()));
+                .forEach(entry -> messages.add(entry.get("message").asString()));
         return messages;
     }
 
@@ -128,7 +128,7 @@ final class Browser implements AutoCloseable {
                         "Page.captureScreenshot",
                         Map.of("format", "png", "captureBeyondViewport", true));
         Files.createDirectories(file.getParent());
-        Files.write(file, Base64.getDecoder().decode(image.get("data").asText()));
+        Files.write(file, Base64.getDecoder().decode(image.get("data").asString()));
     }
 
     private JsonNode command(String name, Map<String, Object> parameters) throws IOException {

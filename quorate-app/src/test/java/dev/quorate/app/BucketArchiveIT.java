@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.admin.backup.ArchivedMoments;
 import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.backup.RowChange;
@@ -44,6 +42,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// A busy bank is archived to a real S3 server with encryption, through splits, a `kill -9` of all
 /// nodes, and a time without the server. Every moment can be restored from the bucket and the key,
@@ -159,7 +159,7 @@ class BucketArchiveIT {
             String text = Files.readString(directory.resolve("changes-" + i));
             for (String line : text.substring(0, text.lastIndexOf('\n') + 1).lines().toList()) {
                 for (JsonNode change : json.readTree(line).get("changes")) {
-                    keys.put(change.get("key").asText(), change.get("value").asText());
+                    keys.put(change.get("key").asString(), change.get("value").asString());
                 }
             }
         }

@@ -412,7 +412,7 @@ class ConsoleIT {
 
     private String text(String selector) throws IOException {
         return browser.run("return document.querySelector('" + selector + "')?.textContent ?? ''")
-                .asText();
+                .asString();
     }
 
     private int count(String selector) throws IOException {

@@ -2,8 +2,6 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.quorate.admin.http.AdminClient;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.NodeProcess;
@@ -31,6 +29,8 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.RedisClusterClient;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Slow commands, and the files for bug reports, of a running cluster.
 @Tag("full")
@@ -75,7 +75,7 @@ class DiagnosisIT {
         int measured = 0;
         for (JsonNode answer : answers) {
             for (JsonNode command : answer.get("commands")) {
-                boolean isSet = command.get("arguments").get(0).asText().equals("SET");
+                boolean isSet = command.get("arguments").get(0).asString().equals("SET");
                 if (isSet && !command.get("log_micros").isNull()) {
                     measured++;
                     assertThat(command.get("group").asLong()).isBetween(1L, 4L);

@@ -2,7 +2,6 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import dev.quorate.admin.http.ActionResult;
 import dev.quorate.admin.http.ClusterInfo;
 import dev.quorate.admin.http.NodeReport;
@@ -25,6 +24,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 
 /// Verifies that all commands, options, settings and JSON fields of the latest release exist.
 class ReleasedInterfaceTest {
@@ -88,7 +88,7 @@ class ReleasedInterfaceTest {
             }
             case Class<?> record when record.isRecord() -> {
                 for (RecordComponent field : record.getRecordComponents()) {
-                    String name = new SnakeCaseStrategy().translate(field.getName());
+                    String name = new SnakeCaseStrategy().nameForField(null, null, field.getName());
                     lines.add(path + " " + name);
                     add(path + " " + name, field.getGenericType(), lines);
                 }

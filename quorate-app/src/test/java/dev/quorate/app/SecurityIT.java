@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.quorate.admin.files.FileTree;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminClient;
@@ -36,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import redis.clients.jedis.RedisClusterClient;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Certificates and join tokens of a running cluster, with the commands that operators use.
 @Tag("full")
@@ -74,7 +74,7 @@ class SecurityIT {
                         .get(1)
                         .get("certificate")
                         .get("spki_sha256")
-                        .asText();
+                        .asString();
         assertThat(rotated.printed()).contains("Node 2 has the new key " + key);
         assertThat(after.toString()).doesNotContain(key);
     }
@@ -108,8 +108,8 @@ class SecurityIT {
                 .hasMessageContaining("held by another key");
 
         JsonNode listed = json("token", "list", "--dir", home.toString(), "-o", "json");
-        assertThat(listed.get(0).get("state").asText()).isEqualTo("in-flight");
-        String id = listed.get(0).get("id").asText();
+        assertThat(listed.get(0).get("state").asString()).isEqualTo("in-flight");
+        String id = listed.get(0).get("id").asString();
         assertThat(text).doesNotContain(id);
         Ended revoked = run("token", "revoke", id.substring(0, 12), "--dir", home.toString());
         assertThat(revoked.code()).as(revoked.printed()).isZero();
@@ -145,7 +145,8 @@ class SecurityIT {
                     .untilAsserted(() -> {
                         JsonNode now = json("cert", "show", "--dir", home.toString(), "-o", "json");
                         for (JsonNode node : now) {
-                            assertThat(node.get("trust").get("phase").asText()).isEqualTo("steady");
+                            assertThat(node.get("trust").get("phase").asString())
+                                    .isEqualTo("steady");
                             assertThat(node.get("trust").get("keys_here")).hasSize(1);
                             assertThat(node.get("certificate").get("issuer_sha256"))
                                     .isNotEqualTo(
@@ -282,7 +283,7 @@ class SecurityIT {
     }
 
     private static String serial(JsonNode shown, int node) {
-        return shown.get(node).get("certificate").get("serial").asText();
+        return shown.get(node).get("certificate").get("serial").asString();
     }
 
     private static JsonNode json(String... arguments) throws IOException {

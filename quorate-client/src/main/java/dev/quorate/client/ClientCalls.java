@@ -51,7 +51,7 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
                 driver,
                 () ->
                         codecs.get() instanceof DefaultCodec own
-                                ? new DefaultCodec(own.mappers(), /* allowsUntyped= */ true)
+                                ? own.allowingUntyped()
                                 : codecs.get(),
                 deadline);
     }
@@ -113,7 +113,7 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
         CompletableFuture<CallEnd> end = new CompletableFuture<>();
         RetriedCall call =
                 driver.get(core -> core.call(command, deadline.toNanos(), end::complete));
-        return valueOf(command, await(end, () -> driver.run(core -> call.cancel())));
+        return valueOf(command, await(end, () -> driver.run(_ -> call.cancel())));
     }
 
     /// Starts an operation of the core, and waits for its reply.
@@ -122,7 +122,7 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
     RespValue run(BiFunction<ClientCore, Consumer<CallEnd>, Runnable> start) {
         CompletableFuture<CallEnd> end = new CompletableFuture<>();
         Runnable cancel = driver.get(core -> start.apply(core, end::complete));
-        return valueOf(await(end, () -> driver.run(core -> cancel.run())));
+        return valueOf(await(end, () -> driver.run(_ -> cancel.run())));
     }
 
     /// Waits for a future that fails only with a [CallRejectedException].
@@ -146,7 +146,7 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
             released.get(deadline.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException interrupt) {
             Thread.currentThread().interrupt();
-        } catch (TimeoutException | ExecutionException late) {
+        } catch (TimeoutException | ExecutionException _) {
             // it ends with the session at the latest
         }
     }
@@ -165,10 +165,10 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
                 end.thenApplyAsync(one -> decoder.apply(valueOf(built, one)), driver.callbacks());
         RetriedCall call = driver.get(core -> core.call(built, deadline.toNanos(), end::complete));
         var unused =
-                result.whenComplete((value, failure) -> {
+                result.whenComplete((_, failure) -> {
                     if (failure != null && !end.isDone()) { // cancelled, or a timeout of the caller
 
-                        driver.run(core -> call.cancel());
+                        driver.run(_ -> call.cancel());
                     }
                 });
         return result;

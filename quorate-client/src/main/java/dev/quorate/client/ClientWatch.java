@@ -55,7 +55,7 @@ public final class ClientWatch implements AutoCloseable {
     @Override
     public void close() {
         ended.complete(null);
-        calls.driver().run(core -> stream.join().close());
+        calls.driver().run(_ -> stream.join().close());
     }
 
     private void fail(Throwable failure) {
@@ -73,7 +73,7 @@ public final class ClientWatch implements AutoCloseable {
                 consumer.accept(new ClientEvent(event, calls.codecs().get()));
             }
             position = next;
-            calls.driver().run(core -> stream.join().poll());
+            calls.driver().run(_ -> stream.join().poll());
         } catch (Throwable failure) {
             fail(failure);
         }

@@ -1,57 +1,104 @@
 package dev.quorate.client;
 
+import dev.quorate.mapping.CompositeKeys;
+import dev.quorate.mapping.JsonMapping;
 import dev.quorate.mapping.MappedClass;
+import dev.quorate.mapping.MappingRules;
 import dev.quorate.mapping.RenamedFields;
+import dev.quorate.mapping.ReportedFields;
 import dev.quorate.mapping.TypeGraph;
+import dev.quorate.mapping.ValueComparison;
 import dev.quorate.message.JsonSurrogates;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.databind.JacksonModule;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.DateTimeFeature;
 
-/// The JSON of the nodes, with the Jackson that the application has. A message is decoded again
-/// before it is sent, and refused if that changes it. Thread-safe.
+/// The JSON of the nodes. A message is decoded again before it is sent, and refused if that changes
+/// it. Thread-safe.
 ///
+/// @param whyUnreadable by type, the cause and the remedy; empty if the mapper reads it
 /// @param allowsUntyped see [ValueComparison#compare]; services accept that
-record DefaultCodec(MapperChoice mappers, boolean allowsUntyped) implements MessageCodec {
-    private static volatile @Nullable DefaultCodec instance;
+record DefaultCodec(
+        ObjectMapper mapper,
+        JsonMapping classes,
+        ValueComparison comparison,
+        Map<Type, String> whyUnreadable,
+        boolean allowsUntyped)
+        implements MessageCodec {
+    /// Creates the codec without modules at its first use, because locks need none.
+    static final class Standard {
+        static final MessageCodec CODEC = of(List.of());
 
-    /// @throws IllegalStateException if the application has no Jackson
-    static MessageCodec get() {
-        DefaultCodec known = instance;
-        if (known == null) {
-            known = create();
-            instance = known;
-        }
-        return known;
+        private Standard() {}
     }
 
-    private static DefaultCodec create() {
-        List<ClientMapper> versions = new ArrayList<>();
-        if (isPresent("com.fasterxml.jackson.databind.ObjectMapper")) {
-            versions.add(new Jackson2Mapper());
-        }
-        if (isPresent("tools.jackson.databind.ObjectMapper")) {
-            // a library may bring version 2 without the modules that version 3 includes
-            versions.add(
-                    isPresent("com.fasterxml.jackson.datatype.jsr310.JavaTimeModule")
-                                    && isPresent("com.fasterxml.jackson.datatype.jdk8.Jdk8Module")
-                            ? versions.size()
-                            : 0,
-                    new Jackson3Mapper());
-        }
-        if (versions.isEmpty()) {
-            throw new IllegalStateException(
-                    "messages need JSON: add jackson-databind 2 or 3 to the dependencies, or give"
-                            + " the builder a codec");
-        }
-        return new DefaultCodec(new MapperChoice(versions), /* allowsUntyped= */ false);
+    static DefaultCodec of(List<JacksonModule> modules) {
+        ObjectMapper mapper =
+                ReportedFields.in(
+                                JsonMapping.keepZones(
+                                        JsonMapping.builder(
+                                                StreamReadConstraints.builder(),
+                                                modules,
+                                                /* isExact= */ true)))
+                        .disable(
+                                DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS,
+                                DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+                        .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+                        .build();
+        JsonMapping classes = new JsonMapping(mapper);
+        return new DefaultCodec(
+                mapper,
+                classes,
+                new ValueComparison(classes),
+                new ConcurrentHashMap<>(),
+                /* allowsUntyped= */ false);
     }
 
-    private static boolean isPresent(String name) {
-        return DefaultCodec.class.getClassLoader().getResource(name.replace('.', '/') + ".class")
-                != null;
+    DefaultCodec allowingUntyped() {
+        return new DefaultCodec(
+                mapper, classes, comparison, whyUnreadable, /* allowsUntyped= */ true);
+    }
+
+    /// @throws IllegalArgumentException if the type needs Jackson 2
+    private String whyUnreadable(Type type) {
+        return whyUnreadable.computeIfAbsent(
+                type,
+                _ -> {
+                    MappingRules.requireJackson3(type);
+                    return new ReadableTypes(mapper).whyUnreadable(type);
+                });
+    }
+
+    private String write(Object message) {
+        try {
+            return mapper.writer()
+                    .withAttribute(CompositeKeys.MAPPER, mapper)
+                    .writeValueAsString(message);
+        } catch (JacksonException failure) {
+            throw new IllegalArgumentException(
+                    failure.getOriginalMessage() + JsonMapping.placeOf(failure), failure);
+        }
+    }
+
+    /// @param unknown receives the fields that their classes lack
+    private @Nullable Object read(String json, Type type, RenamedFields unknown) {
+        try {
+            return mapper.readerFor(mapper.constructType(type))
+                    .withAttribute(CompositeKeys.MAPPER, mapper)
+                    .withAttribute(RenamedFields.class, unknown)
+                    .readValue(json);
+        } catch (JacksonException failure) {
+            throw new IllegalArgumentException(failure.getOriginalMessage(), failure);
+        }
     }
 
     @Override
@@ -63,23 +110,20 @@ record DefaultCodec(MapperChoice mappers, boolean allowsUntyped) implements Mess
                 message instanceof Enum<?> constant
                         ? constant.getDeclaringClass()
                         : message.getClass();
-        MapperChoice.Chosen chosen = mappers.of(type);
         try {
-            String json = chosen.mapper().write(message);
-            if (chosen.whyUnreadable().isEmpty()) {
+            String why = whyUnreadable(type);
+            String json = write(message);
+            if (why.isEmpty()) {
                 // the arguments of a generic class are not known here
                 boolean isLenient = allowsUntyped || type.getTypeParameters().length > 0;
                 var difference =
-                        chosen.comparison()
-                                .compare(
-                                        message,
-                                        chosen.mapper().read(json, type, new RenamedFields()),
-                                        isLenient);
+                        comparison.compare(
+                                message, read(json, type, new RenamedFields()), isLenient);
                 if (difference != null) {
                     throw new IllegalArgumentException(difference.describe(type));
                 }
             } else {
-                requireAllWritten(type, chosen);
+                requireAllWritten(type, why);
             }
             return json;
         } catch (IllegalArgumentException failure) {
@@ -89,24 +133,23 @@ record DefaultCodec(MapperChoice mappers, boolean allowsUntyped) implements Mess
     }
 
     /// The client need not be able to read a message, if it writes each field under its own name.
-    private static void requireAllWritten(Class<?> type, MapperChoice.Chosen chosen) {
+    private void requireAllWritten(Class<?> type, String why) {
         for (Class<?> one : TypeGraph.classesOf(type)) {
-            MappedClass mapped = chosen.mapper().describe(one);
-            if (!chosen.mapper().whyDifferent(one).isEmpty()
-                    || (mapped.isBean()
-                            && !Modifier.isAbstract(one.getModifiers())
-                            && TypeGraph.fieldsOf(one).stream()
-                                    .anyMatch(field ->
-                                            !mapped.writtenFields().contains(field.getName())
-                                                    && !mapped.ignores(field)))) {
-                throw new IllegalArgumentException(chosen.whyUnreadable());
+            MappedClass mapped = classes.describe(one);
+            if (mapped.isBean()
+                    && !Modifier.isAbstract(one.getModifiers())
+                    && TypeGraph.fieldsOf(one).stream()
+                            .anyMatch(field ->
+                                    !mapped.writtenFields().contains(field.getName())
+                                            && !mapped.ignores(field))) {
+                throw new IllegalArgumentException(why);
             }
         }
     }
 
     @Override
     public void requireDecodable(Type type) {
-        String why = mappers.of(type).whyUnreadable();
+        String why = whyUnreadable(type);
         if (!why.isEmpty()) {
             throw new IllegalArgumentException(
                     "the reply " + type.getTypeName() + " could not be read: " + why);
@@ -116,12 +159,12 @@ record DefaultCodec(MapperChoice mappers, boolean allowsUntyped) implements Mess
     @Override
     public @Nullable Object decode(String json, Type type) {
         requireDecodable(type);
-        ClientMapper mapper = mappers.of(type).mapper();
+
         String text = JsonSurrogates.unescape(json);
         try {
             RenamedFields unknown = new RenamedFields();
-            Object value = mapper.read(text, type, unknown);
-            unknown.check(mapper, () -> mapper.read(text, Object.class, new RenamedFields()));
+            Object value = read(text, type, unknown);
+            unknown.check(classes, () -> read(text, Object.class, new RenamedFields()));
             return value;
         } catch (IllegalArgumentException failure) {
             throw new IllegalArgumentException(

@@ -51,7 +51,7 @@ public final class Followed<T> implements AutoCloseable {
                                 .callbacks()
                                 .execute(() -> {
                                     followed.deliver(decoder.apply(value));
-                                    calls.driver().run(core -> poll.join().poll());
+                                    calls.driver().run(_ -> poll.join().poll());
                                 });
                     }
 
@@ -69,8 +69,7 @@ public final class Followed<T> implements AutoCloseable {
                 .run(core ->
                         poll.complete(core.follow(command, calls.deadline().toNanos(), events)));
         var unused =
-                followed.ended.whenComplete(
-                        (none, failure) -> calls.driver().run(core -> poll.join().close()));
+                followed.ended.whenComplete((_, _) -> calls.driver().run(_ -> poll.join().close()));
         ClientCalls.await(followed.started, followed::close);
         return followed;
     }

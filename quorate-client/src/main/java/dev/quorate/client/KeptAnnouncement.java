@@ -48,20 +48,20 @@ public final class KeptAnnouncement implements AutoCloseable {
                     }
                 };
         KeptClaim claim = calls.driver().get(core -> core.keep(spec, listener));
-        ClientCalls.await(made, () -> calls.driver().run(core -> claim.release(() -> {})));
+        ClientCalls.await(made, () -> calls.driver().run(_ -> claim.release(() -> {})));
         return new KeptAnnouncement(calls, claim);
     }
 
     /// Whether the cluster certainly lists the instance now.
     public boolean isAnnounced() {
-        return calls.driver().get(core -> claim.isMade());
+        return calls.driver().get(_ -> claim.isMade());
     }
 
     /// Ends the announcement, as [RemoteLock#close] does.
     @Override
     public void close() {
         CompletableFuture<Void> released = new CompletableFuture<>();
-        calls.driver().run(core -> claim.release(() -> released.complete(null)));
+        calls.driver().run(_ -> claim.release(() -> released.complete(null)));
         calls.awaitRelease(released);
     }
 }

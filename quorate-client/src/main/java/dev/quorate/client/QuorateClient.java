@@ -126,7 +126,7 @@ public final class QuorateClient implements Locks, AutoCloseable {
             return this;
         }
 
-        /// Another codec than that of Jackson 2 or 3.
+        /// Another codec than [MessageCodec#json] without modules.
         public Builder codec(MessageCodec messages) {
             codec = messages;
             return this;
@@ -135,7 +135,7 @@ public final class QuorateClient implements Locks, AutoCloseable {
         /// Creates the client. Its first call opens the connections.
         public QuorateClient build() {
             MessageCodec own = codec;
-            Supplier<MessageCodec> codecs = own == null ? DefaultCodec::get : () -> own;
+            Supplier<MessageCodec> codecs = () -> own == null ? DefaultCodec.Standard.CODEC : own;
             ClientSettings settings = new ClientSettings(addresses, login, session.toMillis());
             ClientCalls.requireDeadline(deadline);
             ClientEvents events = new ClientEvents();

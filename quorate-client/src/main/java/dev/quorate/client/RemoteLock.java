@@ -94,7 +94,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
                                 calls.driver().callbacks());
         var unused =
                 ClaimFuture.unseen(() ->
-                        result.whenComplete((value, failure) -> {
+                        result.whenComplete((value, _) -> {
                             // `completeOnTimeout` gives the future a value of the caller
                             if (!lock.equals(value) && !Optional.of(lock).equals(value)) {
                                 var unusedRelease = lock.closeAsync();
@@ -112,7 +112,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
     @Override
     public boolean isHeld() {
         noteUse();
-        return !isStopped && calls.driver().get(core -> claim.join().isFirst());
+        return !isStopped && calls.driver().get(_ -> claim.join().isFirst());
     }
 
     @Override
@@ -176,7 +176,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
             lostFutures.all().forEach(lostFutures::deliver);
         }
         CompletableFuture<Void> released = new CompletableFuture<>();
-        calls.driver().run(core -> claim.join().release(() -> released.complete(null)));
+        calls.driver().run(_ -> claim.join().release(() -> released.complete(null)));
         decided.countDown();
         holders.remove(held);
         return released;

@@ -28,7 +28,7 @@ final class RemoteTimedLock implements TimedLock {
         long millis = time.toMillis();
         TimedHolder holder = calls.driver().get(core -> core.timedHolder(name));
         RespValue token =
-                calls.run((core, end) -> {
+                calls.run((_, end) -> {
                     holder.take(millis, calls.deadline().toNanos(), end);
                     return holder::abandon;
                 });
@@ -46,7 +46,7 @@ final class RemoteTimedLock implements TimedLock {
     public boolean keepFor(Duration time) {
         long millis = time.toMillis();
         CompletableFuture<CallEnd> end = new CompletableFuture<>();
-        calls.driver().run(core -> holder.keepFor(millis, end::complete));
+        calls.driver().run(_ -> holder.keepFor(millis, end::complete));
         var unused =
                 end.completeOnTimeout(
                         new CallEnd.InDoubt(

@@ -15,7 +15,7 @@ class ClaimFutureTest {
     void itIsAbandonedWhenTheEndsOfAllItsChainsHaveEnded() {
         assertThat(lock.isAbandoned()).isFalse();
         CompletableFuture<Void> one =
-                lock.orTimeout(1, TimeUnit.DAYS).thenApply(String::strip).thenAccept(text -> {});
+                lock.orTimeout(1, TimeUnit.DAYS).thenApply(String::strip).thenAccept(_ -> {});
         CompletableFuture<Void> other = lock.thenRunAsync(() -> {});
 
         assertThatThrownBy(one.orTimeout(0, TimeUnit.SECONDS)::join)

@@ -18,24 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.annotation.JsonNaming;
 
-@ParameterizedClass
-@ValueSource(ints = {2, 3})
 class MessageJsonTest {
-    private final MessageCodec codec;
-
-    MessageJsonTest(int jackson) {
-        codec = codecOf(jackson);
-    }
-
-    private static MessageCodec codecOf(int jackson) {
-        return new DefaultCodec(
-                new MapperChoice(
-                        List.of(jackson == 2 ? new Jackson2Mapper() : new Jackson3Mapper())),
-                /* allowsUntyped= */ false);
-    }
+    private final MessageCodec codec = MessageCodec.json();
 
     sealed interface Reason {}
 
@@ -111,7 +98,7 @@ class MessageJsonTest {
             Map<Integer, Reason> reasons) {}
 
     @Test
-    void bothVersionsOfJacksonWriteTheSameJsonAndReadIt() {
+    void writesTheJsonOfJackson2AndReadsIt() {
         Everything value =
                 new Everything(
                         1,
@@ -121,7 +108,12 @@ class MessageJsonTest {
                         LocalDate.EPOCH,
                         OffsetDateTime.parse("2026-01-01T00:00:00+02:00"),
                         Map.of(7, new Closed()));
-        String json = codecOf(2).encode(value);
+        String json =
+"""
+{"zebra":1,"colour":["MessageJsonTest$Colour","RED"],\
+"price":1.50,"time":"PT1.5S","day":"1970-01-01",\
+"at":"2026-01-01T00:00:00+02:00","reasons":{"7":{"type":"Closed"}}}\
+""";
 
         assertThat(codec.encode(value)).isEqualTo(json);
         assertThat(codec.decode(json, Everything.class))
@@ -134,8 +126,7 @@ class MessageJsonTest {
 
     record Put(Map<Sku, Long> items, Month month, EnumSet<Colour> colours) {}
 
-    @tools.jackson.databind.annotation.JsonNaming(
-            tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy.class)
+    @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Account(long creditLimit) {}
 
@@ -147,14 +138,14 @@ class MessageJsonTest {
     void keysAndNamesAreThoseOfTheNodes() {
         Put put = new Put(Map.of(new Sku("A"), 1L), Month.MAY, EnumSet.of(Colour.RED));
         assertThat(codec.encode(put)).contains("{\"{\\\"code\\\":\\\"A\\\"}\":1}", "\"MAY\"");
-        assertThat(codec.decode("{\"creditLimit\":500}", Account.class))
+        assertThat(codec.decode("{\"credit_limit\":500}", Account.class))
                 .isEqualTo(new Account(500));
     }
 
     @Test
     void aRenamedFieldOfAReplyIsNotFilledWithADefault() {
         assertThatThrownBy(() -> codec.decode("{\"limit\":500}", Account.class))
-                .hasMessageContainingAll("creditLimit", "limit");
+                .hasMessageContainingAll("credit_limit", "limit");
     }
 
     @Test

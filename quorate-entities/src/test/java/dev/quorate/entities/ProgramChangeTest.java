@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.api.Outcome;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityHandle;
@@ -31,6 +29,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// What one program does with the data of another (rules V2 to V8).
 class ProgramChangeTest {
@@ -306,7 +306,7 @@ class ProgramChangeTest {
     }
 
     private static JsonNode shortened(JsonNode note) {
-        return note.get("text").asText().equals("refund")
+        return note.get("text").asString().equals("refund")
                 ? ((ObjectNode) note).put("text", "back")
                 : note;
     }

@@ -39,8 +39,7 @@ public final class EventFutures<T extends @Nullable Object> {
     public static <T extends @Nullable Object> EventFutures<T> following(
             CompletableFuture<T> event) {
         EventFutures<T> futures = new EventFutures<T>(event);
-        var unused =
-                event.whenComplete((value, failure) -> futures.all().forEach(futures::deliver));
+        var unused = event.whenComplete((_, _) -> futures.all().forEach(futures::deliver));
         return futures;
     }
 
@@ -57,7 +56,7 @@ public final class EventFutures<T extends @Nullable Object> {
         if (shared.size() < SHARED_MAX) {
             shared.add(new ReadOnlyFuture());
         }
-        return shared.get(shared.size() - 1);
+        return shared.getLast();
     }
 
     private synchronized CompletableFuture<T> nextOwn() {

@@ -134,7 +134,7 @@ public final class Holders {
         while (!working.isEmpty() && untilNanos - System.nanoTime() > 0) {
             try {
                 TimeUnit.NANOSECONDS.timedWait(this, untilNanos - System.nanoTime());
-            } catch (InterruptedException interrupt) {
+            } catch (InterruptedException _) {
                 isInterrupted = true;
             }
             working.retainAll(open.keySet());

@@ -116,7 +116,7 @@ public final class Leadership implements AutoCloseable {
                     runTask(candidacy);
                 }
             }
-        } catch (InterruptedException lostOrClosed) {
+        } catch (InterruptedException _) {
             // the caller's loop finds out which
         } finally {
             endTerm();
@@ -158,7 +158,7 @@ public final class Leadership implements AutoCloseable {
     private void pause(long millis) {
         try {
             var unused = closed.await(millis, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException lostOrClosed) {
+        } catch (InterruptedException _) {
             // the caller's loop finds out which
         }
     }

@@ -28,7 +28,7 @@ public record KotlinType(@Nullable Class<?> type) {
                             loader,
                             Objects.requireNonNull(
                                     get(loader, "KCallable", "getReturnType", property)));
-        } catch (ReflectiveOperationException | LinkageError withoutReflection) {
+        } catch (ReflectiveOperationException | LinkageError _) {
             return null;
         }
     }

@@ -28,17 +28,6 @@ public record MappedClass(
     public static final MappedClass OWN_FORMAT =
             new MappedClass(false, Set.of(), Set.of(), Set.of(), Set.of());
 
-    /// Describes classes for one mapper. Thread-safe.
-    public interface Source {
-        /// The description of a class.
-        MappedClass describe(Class<?> type);
-
-        /// Makes a field accessible. An application opens its packages only to Jackson.
-        ///
-        /// @throws IllegalArgumentException if its module does not allow that
-        void open(Field field);
-    }
-
     /// A property that a mapper writes.
     ///
     /// @param name in the JSON

@@ -4,23 +4,37 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Where the JSON of Quorate differs from Jackson's defaults. Each version of Jackson has an
-/// adapter that asks this class.
+/// Where the JSON of Quorate differs from Jackson's defaults.
 ///
 /// @hidden
 public final class MappingRules {
     /// The property that names the class of a value of a sealed type.
     public static final String TYPE_PROPERTY = "type";
+
+    private static final Pattern JACKSON_2_ANNOTATION =
+            Pattern.compile("Lcom/fasterxml/jackson/databind/annotation/(\\w+);");
+
+    /// Empty for a class that needs nothing of Jackson 2.
+    private static final ClassValue<String> JACKSON_2_PARTS =
+            new ClassValue<>() {
+                @Override
+                protected String computeValue(Class<?> type) {
+                    return jackson2PartOf(type);
+                }
+            };
 
     private MappingRules() {}
 
@@ -170,17 +184,35 @@ public final class MappingRules {
                 : name.startsWith("{") || name.startsWith("[");
     }
 
-    /// The name of the property of a getter or setter, as Jackson 2 derives it: all leading
-    /// capitals become small letters.
-    public static String propertyName(String afterPrefix) {
-        StringBuilder name = new StringBuilder(afterPrefix);
-        for (int at = 0; at < name.length(); at++) {
-            char small = Character.toLowerCase(name.charAt(at));
-            if (small == name.charAt(at)) {
-                break;
+    /// Refuses a type whose classes need Jackson 2. Version 3 would ignore their annotations, and
+    /// write other JSON.
+    ///
+    /// @throws IllegalArgumentException with the remedy
+    public static void requireJackson3(Type type) {
+        for (Class<?> one : TypeGraph.classesOf(type)) {
+            String part = JACKSON_2_PARTS.get(one);
+            if (!part.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "%s uses %s of Jackson 2, which Jackson 3 ignores: replace the import com.fasterxml.jackson.databind with tools.jackson.databind"
+                                .formatted(one.getName(), part));
             }
-            name.setCharAt(at, small);
         }
-        return name.toString();
+    }
+
+    /// Reads the class file, since reflection omits annotations whose jar is missing. Libraries for
+    /// both versions have each annotation twice.
+    private static String jackson2PartOf(Class<?> type) {
+        if (type.getName().startsWith("com.fasterxml.jackson.databind.")) {
+            return "a class";
+        }
+        String file = new String(TypeGraph.classFileOf(type), StandardCharsets.ISO_8859_1);
+        return JACKSON_2_ANNOTATION
+                .matcher(file)
+                .results()
+                .map(found -> found.group(1))
+                .filter(name -> !file.contains("Ltools/jackson/databind/annotation/" + name + ";"))
+                .map(name -> "@" + name)
+                .findFirst()
+                .orElse("");
     }
 }

@@ -33,14 +33,14 @@ public final class RenamedFields {
 
     /// Notes a name in the JSON for which a class has no property.
     public void unknown(Class<?> type, String name) {
-        unknown.computeIfAbsent(type, key -> new HashSet<>()).add(name);
+        unknown.computeIfAbsent(type, _ -> new HashSet<>()).add(name);
     }
 
     /// Checks the decoded JSON.
     ///
     /// @param tree gives the same JSON as maps and lists
     /// @throws IllegalArgumentException if an object has an unknown field, and lacks a known one
-    public void check(MappedClass.Source classes, Supplier<@Nullable Object> tree) {
+    public void check(JsonMapping classes, Supplier<@Nullable Object> tree) {
         unknown.forEach((type, names) -> names.removeAll(classes.describe(type).written()));
         unknown.values().removeIf(Set::isEmpty);
         if (!unknown.isEmpty()) {
@@ -48,7 +48,7 @@ public final class RenamedFields {
         }
     }
 
-    private void visit(@Nullable Object json, MappedClass.Source classes) {
+    private void visit(@Nullable Object json, JsonMapping classes) {
         if (json instanceof Map<?, ?> object) {
             unknown.forEach((type, names) ->
                     checkObject(object.keySet(), type, names, classes.describe(type)));

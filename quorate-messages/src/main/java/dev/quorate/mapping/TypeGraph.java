@@ -117,7 +117,7 @@ public final class TypeGraph {
         try {
             return Optional.of(type.getMethod(name, parameters))
                     .filter(method -> method.getDeclaringClass() != Object.class);
-        } catch (NoSuchMethodException absent) {
+        } catch (NoSuchMethodException _) {
             return Optional.empty();
         }
     }
@@ -127,7 +127,7 @@ public final class TypeGraph {
         try (InputStream in =
                 type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
             return in == null ? new byte[0] : in.readAllBytes();
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return new byte[0];
         }
     }

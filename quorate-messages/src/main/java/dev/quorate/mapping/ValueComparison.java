@@ -25,6 +25,7 @@ import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.util.ClassUtil;
 
 /// Compares a value with its decoded copy, field by field. It uses reflection, because neither the
 /// JSON nor `equals` shows a field that was left out. Thread-safe.
@@ -40,7 +41,7 @@ public final class ValueComparison {
     private static final String KOTLIN_ORDERS =
             "kotlin\\.comparisons\\.(Natural|Reverse)OrderComparator";
 
-    private final MappedClass.Source classes;
+    private final JsonMapping classes;
     private final Map<Class<?>, Layout> layouts = new ConcurrentHashMap<>();
 
     /// The first part that differs. It contains nothing of the value itself.
@@ -67,7 +68,7 @@ public final class ValueComparison {
     private record Layout(@Nullable List<Part> parts, boolean hasEquals, boolean trustsEquals) {}
 
     /// Creates a comparison for the values of one mapper.
-    public ValueComparison(MappedClass.Source classes) {
+    public ValueComparison(JsonMapping classes) {
         this.classes = classes;
     }
 
@@ -100,7 +101,8 @@ public final class ValueComparison {
         try {
             for (Field field : TypeGraph.fieldsOf(type)) {
                 if (!MappedClass.isTransient(field)) {
-                    classes.open(field);
+                    // an application opens its packages only to Jackson
+                    ClassUtil.checkAndFixAccess(field, true);
                     parts.add(
                             new Part(
                                     field,
@@ -112,7 +114,7 @@ public final class ValueComparison {
                                                     ".*java\\.(util\\.(Sequenced)?Collection|lang\\.Iterable)\\b.*")));
                 }
             }
-        } catch (IllegalArgumentException closed) {
+        } catch (IllegalArgumentException _) {
             return new Layout(null, hasEquals, false);
         }
         return new Layout(parts, hasEquals, hasEquals && !mapped.isBean() && !type.isRecord());
@@ -431,7 +433,7 @@ public final class ValueComparison {
             Partners(Collection<?> read) {
                 all = new ArrayList<>(read);
                 all.forEach(one ->
-                        byHash.computeIfAbsent(hashOf(one, HASH_DEPTH), hash -> new ArrayList<>(1))
+                        byHash.computeIfAbsent(hashOf(one, HASH_DEPTH), _ -> new ArrayList<>(1))
                                 .add(one));
             }
 

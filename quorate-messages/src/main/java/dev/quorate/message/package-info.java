@@ -1,5 +1,4 @@
-/// The messages of entities, and their refusals. It needs only Java 17, so that programs which are
-/// not nodes can share the classes of messages.
+/// The messages of entities, and their refusals. Nodes and clients share them.
 @NullMarked
 package dev.quorate.message;
 

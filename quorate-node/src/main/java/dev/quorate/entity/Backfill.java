@@ -1,15 +1,15 @@
 package dev.quorate.entity;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.util.JsonParserDelegate;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.quorate.types.Bytes;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.util.JsonParserDelegate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /// A change of all stored entities of a type (rules V7 and V8).
 ///
@@ -27,7 +27,7 @@ public sealed interface Backfill {
     record OfJson(String name, String collection, UnaryOperator<JsonNode> repair)
             implements Backfill {
         private static final JsonMapper EXACT =
-                JsonMapper.builder()
+                JsonMapper.builderWithJackson2Defaults()
                         .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
                         .build();
 
@@ -39,7 +39,7 @@ public sealed interface Backfill {
                 byte[] before = EXACT.writeValueAsBytes(tree);
                 byte[] after = EXACT.writeValueAsBytes(repair.apply(tree));
                 return Arrays.equals(before, after) ? stored : Bytes.wrap(after);
-            } catch (IOException failure) {
+            } catch (JacksonException failure) {
                 throw new IllegalArgumentException("the stored value is no JSON", failure);
             }
         }
@@ -51,8 +51,10 @@ public sealed interface Backfill {
             }
 
             @Override
-            public NumberTypeFP getNumberTypeFP() throws IOException {
-                return getText().equals("-0.0") ? NumberTypeFP.DOUBLE64 : NumberTypeFP.BIG_DECIMAL;
+            public NumberTypeFP getNumberTypeFP() {
+                return getString().equals("-0.0")
+                        ? NumberTypeFP.DOUBLE64
+                        : NumberTypeFP.BIG_DECIMAL;
             }
         }
     }

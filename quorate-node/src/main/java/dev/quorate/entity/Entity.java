@@ -1,7 +1,5 @@
 package dev.quorate.entity;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.Module;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
@@ -15,6 +13,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JacksonModule;
+import tools.jackson.databind.JsonNode;
 
 /// A type of entities: its value, its collections and its handlers. Immutable.
 ///
@@ -49,12 +49,13 @@ public final class Entity<S> {
     /// @param initial the value until one is set; it is not stored, so it must never change either
     /// @param modules further modules of Jackson, such as Kotlin's
     @SuppressWarnings("unchecked") // the class of an S
-    public static <S> Entity<S> of(String name, S initial, Module... modules) {
+    public static <S> Entity<S> of(String name, S initial, JacksonModule... modules) {
         return of(name, (Class<S>) EntityFormats.classOf(initial), initial, modules);
     }
 
     /// Defines a type, with the class of the values, such as a sealed interface.
-    public static <S> Entity<S> of(String name, Class<S> valueType, S initial, Module... modules) {
+    public static <S> Entity<S> of(
+            String name, Class<S> valueType, S initial, JacksonModule... modules) {
         EntityFormats formats =
                 modules.length == 0 ? EntityFormats.STANDARD : new EntityFormats(List.of(modules));
         StoredType value =

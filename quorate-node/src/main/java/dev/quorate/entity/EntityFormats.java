@@ -1,7 +1,5 @@
 package dev.quorate.entity;
 
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.Module;
 import dev.quorate.message.Message;
 import dev.quorate.node.json.JsonFormats;
 import dev.quorate.service.Codec;
@@ -14,6 +12,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JacksonModule;
+import tools.jackson.databind.JavaType;
 
 /// Creates the JSON formats of one entity type. Thread-safe.
 ///
@@ -27,7 +27,7 @@ public final class EntityFormats {
     private final Map<Class<?>, StoredType> lenient = new ConcurrentHashMap<>();
 
     /// Creates the formats with further modules of Jackson.
-    public EntityFormats(List<Module> modules) {
+    public EntityFormats(List<JacksonModule> modules) {
         json = new JsonFormats(modules);
     }
 

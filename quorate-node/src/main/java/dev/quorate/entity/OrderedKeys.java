@@ -1,6 +1,5 @@
 package dev.quorate.entity;
 
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
@@ -21,6 +20,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.util.ClassUtil;
 
 /// The keys of a [Sorted] collection as bytes that sort like the keys, as in a tuple encoding.
 record OrderedKeys(BiConsumer<Object, BytesWriter> writer, Function<ByteBuffer, Object> reader)

@@ -1,9 +1,8 @@
 package dev.quorate.entity;
 
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.boundary.UserCode;
-import dev.quorate.mapping.jackson2.Jackson2Mapping;
+import dev.quorate.mapping.JsonMapping;
 import dev.quorate.node.json.JsonFormats;
 import dev.quorate.node.json.NumberTooLarge;
 import dev.quorate.node.json.ReadBack;
@@ -13,6 +12,7 @@ import dev.quorate.types.ClusterVersion;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.util.ClassUtil;
 
 /// The format of one part of an entity, with typed errors.
 ///
@@ -125,7 +125,7 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
         return inLog().codec() == codec || failure.getMessage() == null
                 ? check + ", and name a sealed type in Entity.of or Sorted.of"
                 : check
-                        + Jackson2Mapping.placeOf(failure.getCause())
+                        + JsonMapping.placeOf(failure.getCause())
                         + ", which "
                         + failure.getMessage().replaceFirst("(?s)^(.{300}).+", "$1…");
     }

@@ -1,9 +1,5 @@
 package dev.quorate.node;
 
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.Module;
-import com.fasterxml.jackson.databind.type.TypeFactory;
-import dev.quorate.node.json.ClassPathModules;
 import dev.quorate.node.json.JsonFormats;
 import dev.quorate.node.json.JsonFormats.Use;
 import dev.quorate.service.Codec;
@@ -12,11 +8,13 @@ import dev.quorate.service.ServiceState;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JacksonModule;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Services whose commands, answers and states are stored as JSON: records, sealed interfaces,
 /// enums, strings, numbers, `java.time`, `Optional`, collections, maps, and classes with Jackson's
-/// annotations. Modules on the class path are used, with a warning, only where these do not
-/// suffice.
+/// annotations.
 ///
 /// A record may get new components later; in older data they are null or 0. Mark those of commands
 /// and queries with [dev.quorate.service.Since], or older versions of the program stop at such a
@@ -42,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// in a reply. In a query, or a value of [#codec(Class)], it is ignored with one warning for each
 /// class.
 public final class Json {
-    private static final ClassPathModules FORMATS = new ClassPathModules();
+    private static final JsonFormats FORMATS = new JsonFormats(List.of());
 
     private Json() {}
 
@@ -58,7 +56,7 @@ public final class Json {
                     S extends @Nullable Object>
             Service<C, Q, A> service(
                     String name, Supplier<? extends ServiceState<C, Q, A, S>> state) {
-        return FORMATS.define("service " + name, formats -> service(name, state, formats));
+        return service(name, state, FORMATS);
     }
 
     /// Defines a service with types that need further modules of Jackson, such as Guava's.
@@ -70,7 +68,7 @@ public final class Json {
             Service<C, Q, A> service(
                     String name,
                     Supplier<? extends ServiceState<C, Q, A, S>> state,
-                    List<? extends Module> modules) {
+                    List<? extends JacksonModule> modules) {
         return service(name, state, new JsonFormats(modules));
     }
 
@@ -100,16 +98,15 @@ public final class Json {
     ///
     /// @throws IllegalArgumentException if it contains a type that cannot be decoded
     public static <T> Codec<T> codec(Class<T> type) {
-        return FORMATS.define(
-                type.getName(), formats -> formats.<T>codec(Use.REQUEST, typeOf(type), "a codec"));
+        return FORMATS.codec(Use.REQUEST, typeOf(type), "a codec");
     }
 
     /// The format of a type that needs further modules of Jackson.
-    public static <T> Codec<T> codec(Class<T> type, List<? extends Module> modules) {
+    public static <T> Codec<T> codec(Class<T> type, List<? extends JacksonModule> modules) {
         return new JsonFormats(modules).codec(Use.REQUEST, typeOf(type), "a codec");
     }
 
     private static JavaType typeOf(Class<?> type) {
-        return TypeFactory.defaultInstance().constructType(type);
+        return JsonMapper.shared().constructType(type);
     }
 }

@@ -1,6 +1,5 @@
 package dev.quorate.node;
 
-import com.fasterxml.jackson.databind.Module;
 import dev.quorate.entity.EntityFormats;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
@@ -11,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JacksonModule;
 
 /// The transactions and queries that clients may call by a message. Every node that serves clients
 /// registers the same ones: see [Quorate#register(Procedures)]. Immutable.
@@ -30,7 +30,7 @@ public final class Procedures {
     /// No procedures yet.
     ///
     /// @param modules further modules of Jackson that messages and replies need
-    public static Procedures of(Module... modules) {
+    public static Procedures of(JacksonModule... modules) {
         return new Procedures(new EntityFormats(List.of(modules)), Map.of());
     }
 

@@ -1,12 +1,12 @@
 package dev.quorate.peers;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.client.QuorateClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.ObjectMapper;
 
 /// `quorate dev` with its defaults, and `quorate-client`.
 final class QuorateLocks implements LockService {
@@ -31,7 +31,7 @@ final class QuorateLocks implements LockService {
         new ObjectMapper()
                 .readTree(ready.toFile())
                 .get("nodes")
-                .forEach(node -> addresses.add(node.get("redis").asText()));
+                .forEach(node -> addresses.add(node.get("redis").asString()));
     }
 
     @Override

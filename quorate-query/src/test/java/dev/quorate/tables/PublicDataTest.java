@@ -15,8 +15,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.node.Queries;
 import dev.quorate.tables.graph.Graph;
 import dev.quorate.tables.relation.Expr;
@@ -64,6 +62,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.util.GeometryFixer;
 import org.locationtech.jts.io.WKTReader;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The known answers of public data sets, on five nodes; `docs/TESTING.md` has their sources.
 @Tag("full")
@@ -362,7 +362,7 @@ class PublicDataTest {
                         GeometryFixer.fix(
                                 new WKTReader()
                                         .read(
-                                                feature.get("geometry").get("type").asText()
+                                                feature.get("geometry").get("type").asString()
                                                         + (points.startsWith("(")
                                                                 ? points
                                                                 : "(" + points + ")"))));

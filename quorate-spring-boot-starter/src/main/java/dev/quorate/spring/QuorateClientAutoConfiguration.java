@@ -1,11 +1,14 @@
 package dev.quorate.spring;
 
+import dev.quorate.client.CallRejectedException;
 import dev.quorate.client.ClientStats;
 import dev.quorate.client.MessageCodec;
 import dev.quorate.client.QuorateClient;
+import dev.quorate.message.UnknownOutcomeException;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +23,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
@@ -27,17 +32,13 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.ImportSelector;
 import org.springframework.core.type.AnnotatedTypeMetadata;
-import org.springframework.core.type.AnnotationMetadata;
 
 /// Creates a [QuorateClient] if `quorate.client.addresses` is set. It connects at its first call,
 /// and is closed after the beans that use it.
 @AutoConfiguration
 @Conditional(QuorateClientAutoConfiguration.HasAddresses.class)
 @EnableConfigurationProperties(QuorateClientProperties.class)
-@Import(QuorateClientAutoConfiguration.HealthIndicators.class)
 public class QuorateClientAutoConfiguration {
     /// Unlike a condition on the property, it also finds a list in YAML.
     static final class HasAddresses implements Condition {
@@ -90,12 +91,20 @@ public class QuorateClientAutoConfiguration {
         };
     }
 
-    /// Names the classes, because only those of one Spring Boot can be loaded.
-    static final class HealthIndicators implements ImportSelector {
-        @Override
-        public String[] selectImports(AnnotationMetadata importer) {
-            return new String[] {
-                "dev.quorate.spring.Boot3Health$OfClient", "dev.quorate.spring.Boot4Health$OfClient"
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(HealthIndicator.class)
+    static class ClientHealth {
+        @Bean
+        @ConditionalOnMissingBean(name = "quorateClientHealthIndicator")
+        HealthIndicator quorateClientHealthIndicator(QuorateClient client) {
+            return () -> {
+                try {
+                    return Health.up()
+                            .withDetail("cluster", client.ping(Duration.ofSeconds(2)))
+                            .build();
+                } catch (CallRejectedException | UnknownOutcomeException failure) {
+                    return Health.down().withDetail("error", failure.toString()).build();
+                }
             };
         }
     }

@@ -15,7 +15,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 /// Spring Integration's locks: reentrant, and owned by a thread. The text of a key is the name of
 /// its lock. Only held locks use memory. Thread-safe.
-public final class QuorateLockRegistry implements LockRegistry {
+public final class QuorateLockRegistry implements LockRegistry<Lock> {
     private final Locks locks;
     private final Map<Owner, Holding> holdings = new ConcurrentHashMap<>();
 
@@ -72,7 +72,7 @@ public final class QuorateLockRegistry implements LockRegistry {
                 while (true) {
                     try {
                         return acquire(limit);
-                    } catch (InterruptedException interrupt) {
+                    } catch (InterruptedException _) {
                         isInterrupted = true;
                     }
                 }

@@ -24,9 +24,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -37,14 +35,13 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.ImportSelector;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.util.ClassUtils;
 
 /// Runs a node if `quorate.node.directory` is set. It hosts the beans that are entities or
@@ -53,7 +50,6 @@ import org.springframework.util.ClassUtils;
 @ConditionalOnClass(Quorate.class)
 @ConditionalOnProperty("quorate.node.directory")
 @EnableConfigurationProperties(QuorateNodeProperties.class)
-@Import(QuorateNodeAutoConfiguration.HealthIndicators.class)
 public class QuorateNodeAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
@@ -98,7 +94,7 @@ public class QuorateNodeAutoConfiguration {
     private static void remove(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException stopping) {
+        } catch (IllegalStateException _) {
             // the JVM ends already, and the hook runs
         }
     }
@@ -198,24 +194,21 @@ public class QuorateNodeAutoConfiguration {
         }
     }
 
-    /// Names the classes, because only those of one Spring Boot can be loaded.
-    static final class HealthIndicators implements ImportSelector {
-        @Override
-        public String[] selectImports(AnnotationMetadata importer) {
-            return new String[] {
-                "dev.quorate.spring.Boot3Health$OfNode", "dev.quorate.spring.Boot4Health$OfNode"
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(HealthIndicator.class)
+    static class NodeHealth {
+        @Bean
+        @ConditionalOnMissingBean(name = "quorateHealthIndicator")
+        HealthIndicator quorateHealthIndicator(Quorate node) {
+            return () -> {
+                Lifecycle state = node.lifecycle();
+                String why = state.serving() ? node.health().whyNotReady() : state.describe();
+                return (why.isEmpty() ? Health.up() : Health.down().withDetail("cause", why))
+                        .withDetail("node", node.view().self().toString())
+                        .withDetail("state", state.describe())
+                        .build();
             };
         }
-    }
-
-    static HealthState healthOf(Quorate node) {
-        Lifecycle state = node.lifecycle();
-        String why = state.serving() ? node.health().whyNotReady() : state.describe();
-        Map<String, String> details =
-                new LinkedHashMap<>(why.isEmpty() ? Map.of() : Map.of("cause", why));
-        details.put("node", node.view().self().toString());
-        details.put("state", state.describe());
-        return new HealthState(why.isEmpty(), details);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -39,6 +39,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +53,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -66,15 +66,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
-import org.springframework.boot.SpringBootVersion;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.context.annotation.ImportCandidates;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslStoreBundle;
@@ -186,20 +184,8 @@ class StarterTest {
         return new SpringApplicationBuilder(application)
                 .bannerMode(Banner.Mode.OFF)
                 .registerShutdownHook(false)
-                .properties("spring.autoconfigure.exclude=" + excluded())
                 .properties(properties)
                 .run();
-    }
-
-    /// The starter is compiled against the health classes of Spring Boot 4, which must stay
-    /// inactive in version 3.
-    private static String excluded() {
-        boolean isBoot3 = SpringBootVersion.getVersion().startsWith("3");
-        return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
-                .filter(name ->
-                        name.endsWith(".IntegrationAutoConfiguration")
-                                || (isBoot3 && name.startsWith("org.springframework.boot.health.")))
-                .collect(Collectors.joining(","));
     }
 
     private static ConfigurableApplicationContext newClient() {
@@ -259,26 +245,14 @@ class StarterTest {
         assertThat(nodes).allMatch(node -> node.lifecycle() instanceof Lifecycle.Stopped);
     }
 
-    /// The classes of health indicators differ between the versions of Spring Boot.
     private static String health(ConfigurableApplicationContext application) {
         String name =
                 application.containsBean("quorateHealthIndicator")
                         ? "quorateHealthIndicator"
                         : "quorateClientHealthIndicator";
-        Object indicator = application.getBean(name);
-        assertThat(indicator.getClass().getName())
-                .contains("Boot" + SpringBootVersion.getVersion().charAt(0));
-        try {
-            return indicator
-                    .getClass()
-                    .getInterfaces()[0]
-                    .getMethod("health")
-                    .invoke(indicator)
-                    .toString()
-                    .split(" ", 2)[0];
-        } catch (ReflectiveOperationException failure) {
-            throw new LinkageError(failure.getMessage(), failure);
-        }
+        return Objects.requireNonNull(application.getBean(name, HealthIndicator.class).health())
+                .getStatus()
+                .getCode();
     }
 
     @Test
@@ -535,7 +509,7 @@ class StarterTest {
 
     @Test
     void aLockOfTheRegistryIsReentrantAndReportsItsLoss() throws Exception {
-        LockRegistry other = NODES.getFirst().getBean(LockRegistry.class);
+        LockRegistry<?> other = NODES.getFirst().getBean(QuorateLockRegistry.class);
         Lock lock;
         long token;
         try (ConfigurableApplicationContext own = newClient()) {
@@ -667,10 +641,7 @@ class StarterTest {
         private OwnProcess() {}
 
         public static void main(String[] properties) {
-            new SpringApplicationBuilder(WithEntity.class)
-                    .properties("spring.autoconfigure.exclude=" + excluded())
-                    .properties(properties)
-                    .run();
+            new SpringApplicationBuilder(WithEntity.class).properties(properties).run();
         }
     }
 

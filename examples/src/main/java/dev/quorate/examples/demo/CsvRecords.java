@@ -1,22 +1,23 @@
 package dev.quorate.examples.demo;
 
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.csv.CsvFactory;
-import com.fasterxml.jackson.dataformat.csv.CsvParser;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.dataformat.csv.CsvMapper;
+import tools.jackson.dataformat.csv.CsvReadFeature;
 
 /// Reads a CSV file (RFC 4180): commas between the fields, and a header as the first row. Blank
 /// rows are skipped. Methods throw a [BadDataFile].
 final class CsvRecords {
     private static final String HEADER_FIRST = "; the first row must name the columns";
-    private static final CsvFactory CSV =
-            CsvFactory.builder().enable(CsvParser.Feature.TRIM_SPACES).build();
+    private static final CsvMapper CSV =
+            CsvMapper.builder().enable(CsvReadFeature.TRIM_SPACES).build();
 
     private record Cells(int line, List<String> values) {
         /// The cells as names of columns, up to the last one that is not blank.
@@ -95,19 +96,19 @@ final class CsvRecords {
         }
         List<Cells> rows = new ArrayList<>();
         int line = 1;
-        try (CsvParser parser = CSV.createParser(file.text())) {
+        try (JsonParser parser = CSV.createParser(file.text())) {
             while (parser.nextToken() == JsonToken.START_ARRAY) {
                 line = parser.currentLocation().getLineNr();
                 List<String> values = new ArrayList<>();
                 while (parser.nextToken() == JsonToken.VALUE_STRING) {
-                    values.add(parser.getText());
+                    values.add(parser.getString());
                 }
                 Cells row = new Cells(line, values);
                 if (row.width() > 0) {
                     rows.add(row);
                 }
             }
-        } catch (IOException failure) {
+        } catch (JacksonException failure) {
             throw file.malformed("CSV", line, failure);
         }
         if (rows.isEmpty()) {

@@ -1,11 +1,11 @@
 package dev.quorate.examples.demo;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import tools.jackson.core.JacksonException;
 
 /// The text of a file in UTF-8, with `\n` between its lines.
 record DecodedFile(Path path, String text) {
@@ -47,11 +47,8 @@ record DecodedFile(Path path, String text) {
     }
 
     /// A parser's error, without the advice for programmers that Jackson appends.
-    BadDataFile malformed(String format, int line, IOException failure) {
-        String cause =
-                failure instanceof JsonProcessingException parsing
-                        ? parsing.getOriginalMessage()
-                        : failure.toString();
+    BadDataFile malformed(String format, int line, JacksonException failure) {
+        String cause = failure.getOriginalMessage();
         return new BadDataFile(
                 path,
                 line,

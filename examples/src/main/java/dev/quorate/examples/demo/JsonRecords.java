@@ -1,22 +1,21 @@
 package dev.quorate.examples.demo;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Reads the objects of a JSON file: a single one, an array of them, or one on each line.
 final class JsonRecords {
-    private static final JsonFactory JSON =
-            JsonFactory.builder()
+    private static final JsonMapper JSON =
+            JsonMapper.builder()
                     .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
                     .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
                     .build();
@@ -42,17 +41,13 @@ final class JsonRecords {
             BiConsumer<String, FileRecord> elements) {
         try (JsonParser parser = JSON.createParser(file.text().toCharArray())) {
             return new JsonRecords(file, parser, elements).objects(convert);
-        } catch (IOException failure) {
-            int line =
-                    (failure instanceof JsonProcessingException parsing
-                                    && parsing.getLocation() != null)
-                            ? parsing.getLocation().getLineNr()
-                            : 1;
+        } catch (JacksonException failure) {
+            int line = failure.getLocation() == null ? 1 : failure.getLocation().getLineNr();
             throw file.malformed("JSON", line, failure);
         }
     }
 
-    private <T> List<T> objects(Function<FileRecord, T> convert) throws IOException {
+    private <T> List<T> objects(Function<FileRecord, T> convert) {
         List<T> objects = new ArrayList<>();
         for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
             if (token == JsonToken.START_OBJECT) {
@@ -67,10 +62,10 @@ final class JsonRecords {
         return objects;
     }
 
-    private FileRecord object() throws IOException {
+    private FileRecord object() {
         int line = line();
         Map<String, String> fields = new LinkedHashMap<>();
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = FileRecord.nameOf(parser.currentName());
             if (fields.containsKey(name)) {
                 throw new BadDataFile(file.path(), line(), "the object repeats " + name);
@@ -96,8 +91,8 @@ final class JsonRecords {
     }
 
     /// The current value as text; a nested one is skipped and gives its closing bracket.
-    private String value() throws IOException {
-        return parser.hasToken(JsonToken.VALUE_NULL) ? "" : parser.skipChildren().getText();
+    private String value() {
+        return parser.hasToken(JsonToken.VALUE_NULL) ? "" : parser.skipChildren().getString();
     }
 
     private int line() {

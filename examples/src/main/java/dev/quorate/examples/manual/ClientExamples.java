@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /// The code of `docs/client.md`.
-@SuppressWarnings("FutureReturnValueIgnored") // clients may use Java 17, which has no `var _`
+@SuppressWarnings("FutureReturnValueIgnored") // as applications write it
 final class ClientExamples {
     private ClientExamples() {}
 

@@ -1,9 +1,5 @@
 package dev.quorate.admin.events;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.storage.files.DurableFiles.Readers;
 import dev.quorate.types.Bytes;
@@ -15,6 +11,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.json.JsonMapper;
 
 /// The file `events` of a node: one JSON object on each line. It is replaced as a whole, so a crash
 /// or a full disk leaves the previous list.
@@ -22,7 +23,7 @@ record EventFile(Path file) implements EventLog.Storage {
     private static final int BYTES_MAX = 8 << 20;
 
     private static final ObjectMapper JSON =
-            JsonMapper.builder()
+            JsonMapper.builderWithJackson2Defaults()
                     .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .build();
@@ -39,7 +40,7 @@ record EventFile(Path file) implements EventLog.Storage {
         for (String line : text.lines().filter(one -> one.startsWith("{")).toList()) {
             try {
                 events.add(JSON.readValue(line, ClusterEvent.class));
-            } catch (IOException _) {
+            } catch (JacksonException _) {
                 // a damaged line costs one event
             }
         }

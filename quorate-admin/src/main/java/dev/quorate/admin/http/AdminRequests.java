@@ -1,6 +1,5 @@
 package dev.quorate.admin.http;
 
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import dev.quorate.admin.backup.RestorePoint;
 import dev.quorate.entity.wire.OutboxFilter;
 import dev.quorate.node.config.Settings;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 /// The bodies of requests to the admin interface. A field that is absent is null; the handler
 /// refuses a request without a required one.

@@ -1,34 +1,33 @@
 package dev.quorate.admin.http;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonMappingException;
 import dev.quorate.node.config.IdText;
-import java.io.IOException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
 
 /// Reads ids in request bodies: numbers, or texts such as `n3`.
 final class IdFields {
     private IdFields() {}
 
-    private static long read(IdText kind, JsonParser in) throws IOException {
+    private static long read(IdText kind, JsonParser in) {
         try {
-            return kind.parse(in.getText());
+            return kind.parse(in.getString());
         } catch (IllegalArgumentException invalid) {
-            throw JsonMappingException.from(in, invalid.getMessage(), invalid);
+            throw DatabindException.from(in, invalid.getMessage(), invalid);
         }
     }
 
-    static final class NodeField extends JsonDeserializer<Long> {
+    static final class NodeField extends ValueDeserializer<Long> {
         @Override
-        public Long deserialize(JsonParser in, DeserializationContext context) throws IOException {
+        public Long deserialize(JsonParser in, DeserializationContext context) {
             return read(IdText.NODE, in);
         }
     }
 
-    static final class GroupField extends JsonDeserializer<Long> {
+    static final class GroupField extends ValueDeserializer<Long> {
         @Override
-        public Long deserialize(JsonParser in, DeserializationContext context) throws IOException {
+        public Long deserialize(JsonParser in, DeserializationContext context) {
             return read(IdText.GROUP, in);
         }
     }

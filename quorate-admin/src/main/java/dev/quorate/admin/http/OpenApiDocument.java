@@ -1,9 +1,5 @@
 package dev.quorate.admin.http;
 
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.admin.http.AdminRequests.NoFields;
 import dev.quorate.admin.http.AdminRoute.Parameter;
 import dev.quorate.admin.http.AdminRoute.Trait;
@@ -11,6 +7,10 @@ import dev.quorate.admin.http.SecurityDocument.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Generates the OpenAPI document from [AdminApi] and the records of requests and replies.
 final class OpenApiDocument {
@@ -172,7 +172,7 @@ final class OpenApiDocument {
     private static void putProperties(ObjectNode schema, JavaType type) {
         ObjectNode properties = schema.putObject("properties");
         for (BeanPropertyDefinition property :
-                JSON.getSerializationConfig().introspect(type).findProperties()) {
+                JSON._serializationContext().introspectBeanDescription(type).findProperties()) {
             ObjectNode field = schema(property.getPrimaryType());
             properties.set(property.getName(), field);
             AdminRequests.Doc doc =
@@ -187,7 +187,7 @@ final class OpenApiDocument {
                 }
             } else if (!property.getPrimaryType().isPrimitive()) {
                 // nullness annotations may be absent at run time
-                String name = field.path("type").asText();
+                String name = field.path("type").asString();
                 field.putArray("type").add(name).add("null");
             }
         }

@@ -1,26 +1,26 @@
 package dev.quorate.admin.http;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.node.json.ExactValues;
 import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// JSON of the admin interface and the command: `snake_case`, indented; unknown fields are ignored,
 /// so that versions can differ.
 public final class ReportJson {
     static final ObjectMapper MAPPER =
-            JsonMapper.builder()
+            JsonMapper.builderWithJackson2Defaults()
                     .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                     .enable(SerializationFeature.INDENT_OUTPUT)
                     .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
@@ -76,7 +76,7 @@ public final class ReportJson {
     }
 
     private static void requirePlain(JsonNode value) throws IOException {
-        if (value.isTextual() && !PrintableText.line(value.asText()).equals(value.asText())) {
+        if (value.isString() && !PrintableText.line(value.asString()).equals(value.asString())) {
             throw new IOException(
                     "A text of the request has a line break or another control character; remove"
                             + " it.");

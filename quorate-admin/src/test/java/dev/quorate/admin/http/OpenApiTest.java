@@ -2,7 +2,6 @@ package dev.quorate.admin.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /// The routes of the admin interface: their roles, their handlers and their OpenAPI document.
 class OpenApiTest {
@@ -95,7 +95,7 @@ class OpenApiTest {
         for (AdminRoute<?, ?> route : AdminApi.ALL) {
             JsonNode operation =
                     paths.get(route.path()).get(route.method().toLowerCase(Locale.ROOT));
-            assertThat(operation.path("x-role").asText("viewer"))
+            assertThat(operation.path("x-role").asString("viewer"))
                     .as(name(route))
                     .isEqualTo(route.role().text());
             assertThat(operation.at("/responses/200/content").findValue("schema"))
@@ -108,21 +108,20 @@ class OpenApiTest {
     void theDocumentHasTheFieldsOfRequestsAndReplies() {
         String schema = "/content/application~1json/schema";
         assertThat(OpenApiDocument.generate().at("/components/responses/No" + schema + "/required"))
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .containsExactly("error");
         JsonNode add = paths.get("/v1/users").get("post");
         JsonNode request = add.at("/requestBody" + schema);
-        assertThat(request.get("required")).map(JsonNode::asText).containsExactly("name", "role");
+        assertThat(request.get("required")).map(JsonNode::asString).containsExactly("name", "role");
         assertThat(request.at("/properties/role/enum"))
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .containsExactly("viewer", "operator", "admin");
-        assertThat(add.at("/responses/200" + schema + "/properties").fieldNames())
-                .toIterable()
+        assertThat(add.at("/responses/200" + schema + "/properties").propertyNames())
                 .containsExactly("name", "token");
         assertThat(
                         paths.get("/v1/groups/{group}/transfer")
                                 .at("/post/parameters")
-                                .findValuesAsText("name"))
+                                .findValuesAsString("name"))
                 .containsExactly("group", "to", "X-Quorate-Wish", "node");
     }
 

@@ -1,8 +1,5 @@
 package dev.quorate.app.cli;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.quorate.admin.http.AdminApi;
 import dev.quorate.admin.http.AdminRequests;
 import dev.quorate.admin.http.EntitiesService;
@@ -16,6 +13,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /// `quorate entity`: one entity of an application as JSON, or the sizes of all types.
 @Command(
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
                         + " types, and the progress of backfills.")
 public final class EntityCommand implements Callable<Integer> {
     private static final JsonMapper EXACT =
-            JsonMapper.builder()
+            JsonMapper.builderWithJackson2Defaults()
                     .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                     .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
                     .build();

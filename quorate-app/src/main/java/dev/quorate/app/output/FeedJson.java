@@ -1,36 +1,35 @@
 package dev.quorate.app.output;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import dev.quorate.changes.FeedBytes;
 import dev.quorate.changes.FeedChange;
 import dev.quorate.changes.FeedTransaction;
-import java.io.IOException;
 import java.io.StringWriter;
 import java.util.Objects;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /// A transaction of the change feed as one line of JSON in ASCII. Bytes that are not UTF-8 become
 /// `{"base64": …}`.
 public final class FeedJson {
-    private static final JsonFactory JSON =
-            JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+    private static final JsonMapper JSON =
+            JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
     private FeedJson() {}
 
     /// The line, without its end.
-    public static String line(FeedTransaction transaction) throws IOException {
+    public static String line(FeedTransaction transaction) {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = JSON.createGenerator(text)) {
             out.writeStartObject();
-            out.writeStringField("position", transaction.position());
-            out.writeStringField("time", transaction.time().toString());
-            out.writeBooleanField("snapshot", transaction.isSnapshot());
+            out.writeStringProperty("position", transaction.position());
+            out.writeStringProperty("time", transaction.time().toString());
+            out.writeBooleanProperty("snapshot", transaction.isSnapshot());
             if (transaction.isPartial()) {
-                out.writeBooleanField("partial", true);
+                out.writeBooleanProperty("partial", true);
             }
-            out.writeArrayFieldStart("changes");
+            out.writeArrayPropertyStart("changes");
             for (FeedChange change : transaction.changes()) {
                 write(change, out);
             }
@@ -40,25 +39,25 @@ public final class FeedJson {
         return text.toString();
     }
 
-    private static void write(FeedChange change, JsonGenerator out) throws IOException {
+    private static void write(FeedChange change, JsonGenerator out) {
         out.writeStartObject();
         if (change.entity().isEmpty()) {
-            out.writeNumberField("database", change.database());
+            out.writeNumberProperty("database", change.database());
         } else {
-            out.writeStringField("entity", change.entity());
+            out.writeStringProperty("entity", change.entity());
         }
-        out.writeFieldName("key");
+        out.writeName("key");
         write(change.key(), out);
-        out.writeStringField("type", change.type());
+        out.writeStringProperty("type", change.type());
         if (change.value() != null) {
-            out.writeFieldName("value");
+            out.writeName("value");
             write(change.value(), out);
         }
         if (change.expires() != null) {
-            out.writeStringField("expires", change.expires().toString());
+            out.writeStringProperty("expires", change.expires().toString());
         }
         if (!change.parts().isEmpty()) {
-            out.writeArrayFieldStart("parts");
+            out.writeArrayPropertyStart("parts");
             for (FeedChange.Part part : change.parts()) {
                 write(part, out);
             }
@@ -67,12 +66,12 @@ public final class FeedJson {
         out.writeEndObject();
     }
 
-    private static void write(FeedChange.Part part, JsonGenerator out) throws IOException {
+    private static void write(FeedChange.Part part, JsonGenerator out) {
         out.writeStartObject();
-        out.writeStringField("name", part.name());
-        out.writeStringField("id", part.id());
-        out.writeNumberField("size", part.size());
-        out.writeArrayFieldStart("elements");
+        out.writeStringProperty("name", part.name());
+        out.writeStringProperty("id", part.id());
+        out.writeNumberProperty("size", part.size());
+        out.writeArrayPropertyStart("elements");
         for (FeedChange.Element element : part.elements()) {
             out.writeStartArray();
             write(element.name(), out);
@@ -83,7 +82,7 @@ public final class FeedJson {
         }
         out.writeEndArray();
         if (part.elements().stream().anyMatch(element -> element.key() != null)) {
-            out.writeArrayFieldStart("keys");
+            out.writeArrayPropertyStart("keys");
             for (FeedChange.Element element : part.elements()) {
                 try (JsonParser key = JSON.createParser(Objects.toString(element.key(), "null"))) {
                     key.nextToken();
@@ -95,12 +94,12 @@ public final class FeedJson {
         out.writeEndObject();
     }
 
-    private static void write(FeedBytes content, JsonGenerator out) throws IOException {
+    private static void write(FeedBytes content, JsonGenerator out) {
         if (content.isText()) {
             out.writeString(content.toString());
         } else {
             out.writeStartObject();
-            out.writeBinaryField("base64", content.toByteArray());
+            out.writeBinaryProperty("base64", content.toByteArray());
             out.writeEndObject();
         }
     }

@@ -263,7 +263,7 @@ public final class ClientCore {
                                             "CLOSE",
                                             last.id()),
                                     CLOSE_NANOS,
-                                    end -> {})
+                                    _ -> {})
                             .isTiedToCluster =
                     true;
         }
@@ -289,7 +289,7 @@ public final class ClientCore {
         Runnable done = whenSettled;
         if (done != null) {
             whenSettled = null;
-            giveUp(call -> true);
+            giveUp(_ -> true);
             connections.close();
             done.run();
         }

@@ -132,7 +132,7 @@ final class ClientLockSession {
                         ? ClientCommand.of(
                                 ClientCommand.Kind.SESSION, "Q.SESSION", "RENEW", id, "NOW")
                         : ClientCommand.of(ClientCommand.Kind.SESSION, "Q.SESSION", "RENEW", id);
-        String avoided = renewals.isEmpty() ? "" : renewals.get(renewals.size() - 1).address();
+        String avoided = renewals.isEmpty() ? "" : renewals.getLast().address();
         long hedgeNanos = Math.min(HEDGE_NANOS, lifetimeMillis * MILLI / 10);
         renewals.add(core.call(command, 4 * HEDGE_NANOS, avoided, this::renewed));
         planRenewal(hedgeNanos, /* isUrgent= */ true);

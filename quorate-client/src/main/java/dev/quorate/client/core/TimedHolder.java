@@ -50,7 +50,7 @@ public final class TimedHolder {
     /// Gives up the request, and releases what it has got or may still get.
     public void abandon() {
         Objects.requireNonNull(request).cancel();
-        send(ABANDON, 0, end -> {});
+        send(ABANDON, 0, _ -> {});
     }
 
     /// Lets the lock end so long from now. The reply is 1, or 0 if it has ended already.
@@ -81,11 +81,11 @@ public final class TimedHolder {
                                             ? LOGIN_PAUSE_MILLIS
                                             : ClientCore.DEADLINE_MAX.toMillis());
                     if (hasTimedOut && left > 0 && !core.isClosed()) {
-                        send(number, millis, left, later -> {});
+                        send(number, millis, left, _ -> {});
                     } else if (isLockedOut && left > 0 && !core.isClosed()) {
                         core.timers.after(
                                 LOGIN_PAUSE_MILLIS * ClientTime.MILLI_NANOS,
-                                () -> send(number, millis, left, later -> {}));
+                                () -> send(number, millis, left, _ -> {}));
                     }
                     listener.accept(end);
                 });

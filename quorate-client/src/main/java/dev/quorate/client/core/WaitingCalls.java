@@ -36,7 +36,7 @@ final class WaitingCalls {
     }
 
     private NavigableMap<Long, Runnable> callsOf(Room room) {
-        return byRoom.computeIfAbsent(room, unused -> new TreeMap<>());
+        return byRoom.computeIfAbsent(room, _ -> new TreeMap<>());
     }
 
     void clear() {

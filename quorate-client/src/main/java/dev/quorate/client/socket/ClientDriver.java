@@ -131,7 +131,7 @@ public final class ClientDriver {
                     long unused = earlier.awaitNanos(wakeNanos - System.nanoTime());
                 }
             }
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             lock.unlock();

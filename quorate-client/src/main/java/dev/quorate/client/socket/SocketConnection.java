@@ -70,7 +70,7 @@ final class SocketConnection {
         writer.interrupt();
         try {
             plain.close();
-        } catch (IOException failure) {
+        } catch (IOException _) {
             // the socket is released nevertheless
         }
     }
@@ -89,7 +89,7 @@ final class SocketConnection {
             }
         } catch (IOException | RuntimeException failure) {
             fail(failure);
-        } catch (InterruptedException closed) {
+        } catch (InterruptedException _) {
             // the core has forgotten this connection
         }
     }

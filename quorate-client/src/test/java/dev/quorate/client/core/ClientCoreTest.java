@@ -136,7 +136,7 @@ class ClientCoreTest {
     }
 
     private Sent last() {
-        return sent.get(sent.size() - 1);
+        return sent.getLast();
     }
 
     private void reply(Sent command, String reply) {
@@ -580,8 +580,7 @@ class ClientCoreTest {
         int flood = 100 * ClientTimers.DEADLINES_PER_STEP_MAX;
         ClientCommand write =
                 ClientCommand.onKey(ClientCommand.Kind.WRITE, "Q.WRITE", "t", "k", "Add", "{}");
-        step(() ->
-                IntStream.range(0, flood).forEach(unused -> core.call(write, SECOND, ends::add)));
+        step(() -> IntStream.range(0, flood).forEach(_ -> core.call(write, SECOND, ends::add)));
 
         now = now.plusMillis(4_000);
         assertThat(core.step(now, () -> {})).isZero();

@@ -46,7 +46,7 @@ class ClusterChangeTest {
         }
 
         Sent last() {
-            return served.get(served.size() - 1);
+            return served.getLast();
         }
     }
 

@@ -1,23 +1,22 @@
 package dev.quorate.entities.machine;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.types.Bytes;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /// An entity as JSON, for operators. Values appear as they are stored, without their handlers.
 final class EntityJson {
-    private static final ObjectMapper JSON =
-            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectMapper JSON = JsonMapper.shared();
 
     private EntityJson() {}
 
@@ -83,7 +82,7 @@ final class EntityJson {
     private static boolean isJson(Bytes stored) {
         try {
             return !JSON.readTree(stored.toUtf8()).isMissingNode();
-        } catch (IOException _) {
+        } catch (JacksonException _) {
             return false;
         }
     }

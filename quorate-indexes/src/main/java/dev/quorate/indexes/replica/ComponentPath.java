@@ -1,6 +1,5 @@
 package dev.quorate.indexes.replica;
 
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.mapping.KotlinType;
 import dev.quorate.mapping.TypeGraph;
 import dev.quorate.tables.InvalidInput;
@@ -23,6 +22,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.util.ClassUtil;
 
 /// The way from a stored value to the component that a column names. Thread-safe.
 ///

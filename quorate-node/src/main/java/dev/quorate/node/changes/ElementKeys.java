@@ -1,13 +1,10 @@
 package dev.quorate.node.changes;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quorate.changes.FeedChange;
 import dev.quorate.entity.EntityFormats;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.call.ProgramShapes;
 import dev.quorate.node.json.Shape;
-import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -15,11 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Adds the keys of entities' elements as JSON. It reads their types from the shapes in group 0, so
 /// the node needs no classes. One thread owns it.
 final class ElementKeys {
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonMapper JSON = JsonMapper.shared();
 
     private final MetadataView view;
     private final Map<String, Optional<Shape>> types = new HashMap<>();
@@ -67,13 +66,13 @@ final class ElementKeys {
         ByteBuffer in = ByteBuffer.wrap(element.name().toByteArray());
         try (JsonGenerator out = JSON.createGenerator(text)) {
             write(key, in, out);
-        } catch (IOException | RuntimeException _) {
+        } catch (RuntimeException _) {
             return element; // it was written before the key's type has changed
         }
         return in.hasRemaining() ? element : element.withKey(text.toString());
     }
 
-    private static void write(Shape key, ByteBuffer in, JsonGenerator out) throws IOException {
+    private static void write(Shape key, ByteBuffer in, JsonGenerator out) {
         if (!key.parts().isEmpty()) {
             writeRecord(key, in, out);
             return;
@@ -87,12 +86,11 @@ final class ElementKeys {
     }
 
     /// A record has a part for each position, and one for each name whose kind is that position.
-    private static void writeRecord(Shape key, ByteBuffer in, JsonGenerator out)
-            throws IOException {
+    private static void writeRecord(Shape key, ByteBuffer in, JsonGenerator out) {
         out.writeStartObject();
         for (int number = 1; key.parts().containsKey("component " + number); number++) {
             String position = "component " + number;
-            out.writeFieldName(
+            out.writeName(
                     key.parts().entrySet().stream()
                             .filter(part -> part.getValue().kind().equals(position))
                             .map(Map.Entry::getKey)

@@ -1,9 +1,5 @@
 package dev.quorate.node.config;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.types.UserText;
 import java.io.IOException;
@@ -19,6 +15,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.toml.TomlMapper;
 
 /// The effective value of every setting, with its origin. Immutable.
 public final class Settings {
@@ -144,7 +144,7 @@ public final class Settings {
         try {
             root = new TomlMapper().readTree(UserText.decode(Files.readAllBytes(file)));
         } catch (JacksonException bad) {
-            JsonLocation at = bad.getLocation();
+            TokenStreamLocation at = bad.getLocation();
             String where = at == null ? "" : " line " + at.getLineNr();
             String cause = bad.getOriginalMessage();
             // the parser has read a number, and then its unit
@@ -170,7 +170,7 @@ public final class Settings {
             } else if (field.getValue().isArray()) {
                 set(values, file.toString(), key, joined(file, key, field.getValue()));
             } else {
-                set(values, file.toString(), key, field.getValue().asText());
+                set(values, file.toString(), key, field.getValue().asString());
             }
         }
     }
@@ -184,11 +184,11 @@ public final class Settings {
             throw new ConfigRefused(
                     file + ": " + key + " is a list, but must be " + setting.allowed());
         }
-        if (!list.valueStream().allMatch(JsonNode::isTextual)) {
+        if (!list.valueStream().allMatch(JsonNode::isString)) {
             throw new ConfigRefused(
                     file + ": " + key + " is a list of other values than addresses in quotes");
         }
-        return String.join(",", list.valueStream().map(JsonNode::asText).toList());
+        return String.join(",", list.valueStream().map(JsonNode::asString).toList());
     }
 
     private static void readEnvironment(

@@ -1,18 +1,8 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
-import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
-import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
-import com.fasterxml.jackson.databind.deser.ValueInstantiator;
-import com.fasterxml.jackson.databind.deser.impl.PropertyBasedCreator;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.quorate.mapping.BeanShapes;
 import dev.quorate.mapping.KotlinType;
-import dev.quorate.mapping.jackson2.BeanShapes;
 import dev.quorate.service.Since;
-import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +14,14 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.bean.PropertyBasedCreator;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.util.ClassUtil;
 
 /// Decides whether a [Since] property has the value that it gets when the JSON lacks it. The class
 /// may supply that value, so an instance is created without the property. Thread-safe.
@@ -80,15 +78,13 @@ final class AbsentValues {
         if (creator == null) {
             return null;
         }
-        var context =
-                ((DefaultDeserializationContext) mapper.getDeserializationContext())
-                        .createDummyInstance(mapper.getDeserializationConfig());
+        var context = mapper._deserializationContext();
         try {
             var all = shape.parameters().toArray(SettableBeanProperty[]::new);
             var arguments =
                     PropertyBasedCreator.construct(
                                     context, creator, all, /* caseInsensitive= */ false)
-                            .startBuilding(null, context, null);
+                            .startBuilding(null, context, null, /* mayRebind= */ false);
             for (SettableBeanProperty parameter : shape.parameters()) {
                 AnnotatedMember accessor = shape.accessors().get(parameter.getName());
                 if (accessor != null && !isAbsent.test(accessor)) {
@@ -102,7 +98,7 @@ final class AbsentValues {
                             ? creator.createFromObjectWith(context, all, arguments)
                             : creator.createUsingDefault(context);
             return bean.getClass().isInstance(copy) ? copy : null;
-        } catch (IOException | ReflectiveOperationException | RuntimeException _) {
+        } catch (ReflectiveOperationException | RuntimeException _) {
             return null;
         }
     }
@@ -131,7 +127,7 @@ final class AbsentValues {
         }
 
         Map<String, AnnotatedMember> accessors = new HashMap<>();
-        for (var property : mapper.getSerializationConfig().introspect(type).findProperties()) {
+        for (var property : new BeanShapes(mapper).written(type).findProperties()) {
             AnnotatedMember accessor = property.getAccessor();
             if (accessor != null) {
                 accessor.fixAccess(/* force= */ true);

@@ -2,19 +2,19 @@ package dev.quorate.node.json;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
-import dev.quorate.mapping.jackson2.BeanShapes;
+import dev.quorate.mapping.BeanShapes;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 
 /// What a class that is written field by field does with each stored name.
 ///
@@ -36,7 +36,7 @@ record BeanFields(
         if (reader == null || shapes.writer(declared) == null) {
             return Optional.empty();
         }
-        BeanDescription bean = mapper.getSerializationConfig().introspect(declared);
+        BeanDescription bean = shapes.written(declared);
         JsonIgnoreProperties removed = bean.getClassAnnotations().get(JsonIgnoreProperties.class);
         BeanFields fields =
                 new BeanFields(
@@ -46,7 +46,8 @@ record BeanFields(
                         removed == null ? Set.of() : Set.copyOf(List.of(removed.value())));
         for (BeanPropertyDefinition property : bean.findProperties()) {
             AnnotatedMember accessor = property.getAccessor();
-            if (reader.findProperty(property.getName()) == null && !property.couldDeserialize()) {
+            if (reader.findProperty(property.getFullName()) == null
+                    && !property.couldDeserialize()) {
                 fields.derived.add(property.getName());
             } else if (accessor != null) {
                 accessor.fixAccess(/* force= */ true);

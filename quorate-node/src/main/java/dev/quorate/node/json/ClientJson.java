@@ -1,21 +1,13 @@
 package dev.quorate.node.json;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.util.ClassUtil;
-import com.fasterxml.jackson.databind.util.TokenBuffer;
+import dev.quorate.mapping.CompositeKeys;
+import dev.quorate.mapping.JsonMapping;
 import dev.quorate.mapping.MappingRules;
 import dev.quorate.mapping.TypeGraph;
-import dev.quorate.mapping.jackson2.CompositeKeys;
-import dev.quorate.mapping.jackson2.Jackson2Mapping;
 import dev.quorate.service.Codec;
 import dev.quorate.service.UnknownField;
 import dev.quorate.types.Bytes;
-import java.io.IOException;
 import java.time.DateTimeException;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -25,6 +17,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.util.ClassUtil;
+import tools.jackson.databind.util.TokenBuffer;
 
 /// Decodes the JSON of a client as one declared type, more strictly than stored data. The client
 /// can choose only among the classes that this type permits (rule C6). Thread-safe.
@@ -47,7 +48,7 @@ public final class ClientJson<T extends @Nullable Object> {
         declared = strict.getValueType().getRawClass();
         namesClasses = TypeCheck.of(mapper, strict.getValueType(), "a message").namesClasses();
         addNames(declared);
-        Jackson2Mapping classes = new Jackson2Mapping(mapper);
+        JsonMapping classes = new JsonMapping(mapper);
         Set<Class<?>> all = TypeGraph.classesOf(declared);
         withTypeField =
                 all.stream()
@@ -92,13 +93,16 @@ public final class ClientJson<T extends @Nullable Object> {
                 throw new IllegalArgumentException("it is null");
             }
             return value;
-        } catch (IOException | UnknownField | DateTimeException | ArithmeticException failure) {
+        } catch (JacksonException
+                | UnknownField
+                | DateTimeException
+                | ArithmeticException failure) {
             throw new IllegalArgumentException(causeOf(failure), failure);
         }
     }
 
     /// Adds the property that selects a permitted class, and keeps the text of all numbers.
-    private JsonParser parserOf(String name, Bytes json) throws IOException {
+    private JsonParser parserOf(String name, Bytes json) {
         input.requireSmallTokens(json);
         if (!withTypeField.isEmpty()) {
             requireNoDuplicates(json);
@@ -110,36 +114,36 @@ public final class ClientJson<T extends @Nullable Object> {
             return source;
         }
         try (source;
-                TokenBuffer tagged = new TokenBuffer(mapper, false)) {
+                TokenBuffer tagged = TokenBuffer.forBuffering(source, source.objectReadContext())) {
             if (source.nextToken() != JsonToken.START_OBJECT) {
-                throw new JsonParseException(source, "it is not an object");
+                throw new StreamReadException(source, "it is not an object");
             }
             tagged.writeStartObject();
-            tagged.writeStringField(TYPE, name);
-            while (source.nextToken() == JsonToken.FIELD_NAME) {
+            tagged.writeStringProperty(TYPE, name);
+            while (source.nextToken() == JsonToken.PROPERTY_NAME) {
                 if (!source.currentName().equals(TYPE) || withTypeField.contains(name)) {
                     tagged.copyCurrentStructure(source);
-                } else if (!name.equals(source.nextTextValue())) {
-                    throw new JsonParseException(source, "its \"type\" names another message");
+                } else if (!name.equals(source.nextStringValue())) {
+                    throw new StreamReadException(source, "its \"type\" names another message");
                 }
             }
             tagged.writeEndObject();
             if (source.nextToken() != null) {
-                throw new JsonParseException(source, "there is text after it");
+                throw new StreamReadException(source, "there is text after it");
             }
-            return tagged.asParser();
+            return tagged.asParser(source.objectReadContext());
         }
     }
 
     private ObjectReader reader() {
         return withTypeField.isEmpty()
                 ? input.reader()
-                : input.reader().without(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+                : input.reader().without(StreamReadFeature.STRICT_DUPLICATE_DETECTION);
     }
 
     /// In place of the parser's check: the `type` that begins an object and names such a class does
     /// not count.
-    private void requireNoDuplicates(Bytes json) throws IOException {
+    private void requireNoDuplicates(Bytes json) {
         ArrayDeque<Set<String>> objects = new ArrayDeque<>();
         try (JsonParser in = reader().createParser(json.toByteArray())) {
             for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
@@ -147,13 +151,13 @@ public final class ClientJson<T extends @Nullable Object> {
                     objects.push(new HashSet<>());
                 } else if (token == JsonToken.END_OBJECT) {
                     objects.pop();
-                } else if (token == JsonToken.FIELD_NAME
+                } else if (token == JsonToken.PROPERTY_NAME
                         && !objects.element().add(in.currentName())) {
-                    throw new JsonParseException(in, "Duplicate field '" + in.currentName() + "'");
+                    throw new StreamReadException(in, "Duplicate field '" + in.currentName() + "'");
                 } else if (token == JsonToken.VALUE_STRING
                         && TYPE.equals(in.currentName())
                         && objects.element().equals(Set.of(TYPE))
-                        && withTypeField.contains(in.getText())) {
+                        && withTypeField.contains(in.getString())) {
                     objects.element().clear();
                     objects.element().add(TYPE + " of the class");
                 }
@@ -166,7 +170,7 @@ public final class ClientJson<T extends @Nullable Object> {
             // the rest of that message is advice for operators
             return String.valueOf(unknown.getMessage()).replaceFirst("\"\\. Run .*", "\"");
         }
-        return failure instanceof IOException malformed
+        return failure instanceof JacksonException malformed
                 ? JsonCodec.cause(malformed)
                 : String.valueOf(failure.getMessage());
     }

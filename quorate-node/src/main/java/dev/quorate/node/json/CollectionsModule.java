@@ -1,19 +1,19 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.module.SimpleAbstractTypeResolver;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
-import com.fasterxml.jackson.databind.ser.impl.StringCollectionSerializer;
-import com.fasterxml.jackson.databind.ser.std.CollectionSerializer;
-import com.fasterxml.jackson.databind.ser.std.MapSerializer;
-import com.fasterxml.jackson.databind.type.CollectionType;
-import com.fasterxml.jackson.databind.type.MapType;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.module.SimpleAbstractTypeResolver;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.ser.jdk.CollectionSerializer;
+import tools.jackson.databind.ser.jdk.MapSerializer;
+import tools.jackson.databind.ser.jdk.StringCollectionSerializer;
+import tools.jackson.databind.type.CollectionType;
+import tools.jackson.databind.type.MapType;
 
 /// Installs [MapWriter] and [SortingWriter].
 final class CollectionsModule extends SimpleModule {
@@ -28,7 +28,7 @@ final class CollectionsModule extends SimpleModule {
 
     @Override
     public void setupModule(SetupContext context) {
-        context.addBeanSerializerModifier(new Writers(use));
+        context.addSerializerModifier(new Writers(use));
         if (use == JsonFormats.Use.ROW) {
             // a handler iterates in the stored order, whatever the hash codes are in its JVM
             context.addAbstractTypeResolver(
@@ -36,7 +36,7 @@ final class CollectionsModule extends SimpleModule {
         }
     }
 
-    private static final class Writers extends BeanSerializerModifier {
+    private static final class Writers extends ValueSerializerModifier {
         private static final long serialVersionUID = 1L;
 
         private final JsonFormats.Use use;
@@ -46,11 +46,11 @@ final class CollectionsModule extends SimpleModule {
         }
 
         @Override
-        public JsonSerializer<?> modifyCollectionSerializer(
+        public ValueSerializer<?> modifyCollectionSerializer(
                 SerializationConfig config,
                 CollectionType type,
-                BeanDescription bean,
-                JsonSerializer<?> writer) {
+                BeanDescription.Supplier bean,
+                ValueSerializer<?> writer) {
             boolean isPlain =
                     writer instanceof CollectionSerializer
                             || writer instanceof StringCollectionSerializer;
@@ -60,11 +60,11 @@ final class CollectionsModule extends SimpleModule {
         }
 
         @Override
-        public JsonSerializer<?> modifyMapSerializer(
+        public ValueSerializer<?> modifyMapSerializer(
                 SerializationConfig config,
                 MapType type,
-                BeanDescription bean,
-                JsonSerializer<?> writer) {
+                BeanDescription.Supplier bean,
+                ValueSerializer<?> writer) {
             if (!(writer instanceof MapSerializer plain)) {
                 return writer;
             }

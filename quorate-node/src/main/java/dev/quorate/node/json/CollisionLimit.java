@@ -1,12 +1,6 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.deser.ValueInstantiator;
-import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import dev.quorate.entity.EntityLimits;
-import java.io.IOException;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.Collection;
@@ -16,6 +10,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
 
 /// Reads a set or map, and refuses it if too many of its keys have the same hash code. A hash table
 /// compares each such key with all others, which takes a minute for a message of 1 MiB.
@@ -23,18 +22,18 @@ final class CollisionLimit extends DelegatingDeserializer {
     private static final long serialVersionUID = 1L;
 
     /// @param plain Jackson's reader of collections or of maps
-    CollisionLimit(JsonDeserializer<?> plain) {
+    CollisionLimit(ValueDeserializer<?> plain) {
         super(plain);
     }
 
     @Override
-    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> plain) {
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> plain) {
         return new CollisionLimit(plain);
     }
 
     @Override
     @SuppressWarnings("unchecked") // the plain reader chooses the types of the contents
-    public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
+    public Object deserialize(JsonParser in, DeserializationContext context) {
         ValueInstantiator creator =
                 ((ValueInstantiator.Gettable) getDelegatee()).getValueInstantiator();
         if (!in.currentToken().isStructStart()

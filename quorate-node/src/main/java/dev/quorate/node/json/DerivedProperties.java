@@ -2,18 +2,18 @@ package dev.quorate.node.json;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
-import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
-import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
-import dev.quorate.mapping.jackson2.BeanShapes;
+import dev.quorate.mapping.BeanShapes;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.ValueSerializerModifier;
 
 /// Leaves out the getters that no reader uses. Otherwise a new helper method such as `isLarge()`
 /// would look like a new field to the strict codec of an older program.
-final class DerivedProperties extends BeanSerializerModifier {
+final class DerivedProperties extends ValueSerializerModifier {
     private static final long serialVersionUID = 1L;
 
     private final transient BeanShapes shapes;
@@ -24,7 +24,10 @@ final class DerivedProperties extends BeanSerializerModifier {
 
     @Override
     public List<BeanPropertyWriter> changeProperties(
-            SerializationConfig config, BeanDescription bean, List<BeanPropertyWriter> all) {
+            SerializationConfig config,
+            BeanDescription.Supplier described,
+            List<BeanPropertyWriter> all) {
+        BeanDescription bean = described.get();
         var reader = shapes.reader(bean.getType());
         // the id of a type or object may be a getter, and in an array the positions count
         if (reader == null
@@ -38,7 +41,7 @@ final class DerivedProperties extends BeanSerializerModifier {
         for (BeanPropertyDefinition property : bean.findProperties()) {
             if (!property.isExplicitlyIncluded()
                     && !property.couldDeserialize()
-                    && reader.findProperty(property.getName()) == null) {
+                    && reader.findProperty(property.getFullName()) == null) {
                 kept.removeIf(writer -> writer.getName().equals(property.getName()));
             }
         }

@@ -1,45 +1,47 @@
 package dev.quorate.node.json;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.util.JsonParserDelegate;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.BeanProperty;
-import com.fasterxml.jackson.databind.DeserializationConfig;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.KeyDeserializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
-import com.fasterxml.jackson.databind.deser.std.CollectionDeserializer;
-import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
-import com.fasterxml.jackson.databind.deser.std.JsonNodeDeserializer;
-import com.fasterxml.jackson.databind.deser.std.MapDeserializer;
-import com.fasterxml.jackson.databind.deser.std.StdScalarDeserializer;
-import com.fasterxml.jackson.databind.module.SimpleDeserializers;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.type.ArrayType;
-import com.fasterxml.jackson.databind.type.CollectionType;
-import com.fasterxml.jackson.databind.type.MapType;
-import com.fasterxml.jackson.databind.type.ReferenceType;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.util.JsonParserDelegate;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.jackson.JsonNodeDeserializer;
+import tools.jackson.databind.deser.jdk.CollectionDeserializer;
+import tools.jackson.databind.deser.jdk.MapDeserializer;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.deser.std.StdScalarDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalDoubleDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalIntDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalLongDeserializer;
+import tools.jackson.databind.module.SimpleDeserializers;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.type.ArrayType;
+import tools.jackson.databind.type.CollectionType;
+import tools.jackson.databind.type.MapType;
 
 /// Makes Jackson's own deserializers refuse what they would change: see [InputScalars]. It is for
 /// requests only; stored values and log entries must be read as they always were.
-public final class ExactValues extends BeanDeserializerModifier {
+public final class ExactValues extends ValueDeserializerModifier {
     private static final long serialVersionUID = 1L;
 
     private ExactValues() {}
@@ -48,21 +50,31 @@ public final class ExactValues extends BeanDeserializerModifier {
     public static ObjectMapper copyOf(ObjectMapper lenient) {
         SimpleModule module =
                 new SimpleModule("quorate-exact").setDeserializerModifier(new ExactValues());
-        // Jackson applies no modifier to trees
-        Map<Class<?>, JsonDeserializer<?>> trees = new HashMap<>();
+        // Jackson applies no modifier to trees and optional numbers
+        Map<Class<?>, ValueDeserializer<?>> readers = new HashMap<>();
         for (Class<?> tree : List.of(JsonNode.class, ObjectNode.class, ArrayNode.class)) {
-            trees.put(tree, new ScalarReader(JsonNodeDeserializer.getDeserializer(tree), tree));
+            readers.put(tree, new ScalarReader(JsonNodeDeserializer.getDeserializer(tree), tree));
         }
-        module.setDeserializers(new SimpleDeserializers(trees));
-        return lenient.copy()
-                .registerModule(module)
+        for (ValueDeserializer<?> optional :
+                List.of(
+                        new OptionalIntDeserializer(),
+                        new OptionalLongDeserializer(),
+                        new OptionalDoubleDeserializer())) {
+            readers.put(optional.handledType(), new ScalarReader(optional, optional.handledType()));
+        }
+        module.setDeserializers(new SimpleDeserializers(readers));
+        return lenient.rebuild()
+                .addModule(module)
                 .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-                .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS);
+                .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+                .build();
     }
 
     @Override
-    public JsonDeserializer<?> modifyDeserializer(
-            DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> reader) {
+    public ValueDeserializer<?> modifyDeserializer(
+            DeserializationConfig config,
+            BeanDescription.Supplier bean,
+            ValueDeserializer<?> reader) {
         // the description of Long is that of long
         Class<?> type = reader.handledType();
         boolean isScalar = reader instanceof StdScalarDeserializer && type != String.class;
@@ -70,14 +82,16 @@ public final class ExactValues extends BeanDeserializerModifier {
     }
 
     @Override
-    public JsonDeserializer<?> modifyEnumDeserializer(
+    public ValueDeserializer<?> modifyEnumDeserializer(
             DeserializationConfig config,
             JavaType type,
-            BeanDescription bean,
-            JsonDeserializer<?> reader) {
-        return isBuiltIn(reader) && bean.findJsonValueAccessor() == null
+            BeanDescription.Supplier bean,
+            ValueDeserializer<?> reader) {
+        return isBuiltIn(reader) && bean.get().findJsonValueAccessor() == null
                 ? new ConstantReader(
-                        reader, type.getRawClass(), isPosition(bean.findExpectedFormat()))
+                        reader,
+                        type.getRawClass(),
+                        isPosition(bean.findExpectedFormat(type.getRawClass())))
                 : reader;
     }
 
@@ -93,21 +107,20 @@ public final class ExactValues extends BeanDeserializerModifier {
         private final Class<?> type;
         private final boolean takesPosition;
 
-        ConstantReader(JsonDeserializer<?> reader, Class<?> type, boolean takesPosition) {
+        ConstantReader(ValueDeserializer<?> reader, Class<?> type, boolean takesPosition) {
             super(reader);
             this.type = type;
             this.takesPosition = takesPosition;
         }
 
         @Override
-        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
             return new ConstantReader(reader, type, takesPosition);
         }
 
         @Override
-        public JsonDeserializer<?> createContextual(
-                DeserializationContext context, @Nullable BeanProperty property)
-                throws JsonMappingException {
+        public ValueDeserializer<?> createContextual(
+                DeserializationContext context, @Nullable BeanProperty property) {
             var own = (DelegatingDeserializer) super.createContextual(context, property);
             return property != null
                             && isPosition(property.findPropertyFormat(context.getConfig(), type))
@@ -116,8 +129,7 @@ public final class ExactValues extends BeanDeserializerModifier {
         }
 
         @Override
-        public Object deserialize(JsonParser in, DeserializationContext context)
-                throws IOException {
+        public Object deserialize(JsonParser in, DeserializationContext context) {
             Object[] constants =
                     takesPosition && in.hasToken(JsonToken.VALUE_NUMBER_INT)
                             ? type.getEnumConstants()
@@ -129,42 +141,33 @@ public final class ExactValues extends BeanDeserializerModifier {
     }
 
     @Override
-    public JsonDeserializer<?> modifyReferenceDeserializer(
-            DeserializationConfig config,
-            ReferenceType type,
-            BeanDescription bean,
-            JsonDeserializer<?> reader) {
-        return modifyDeserializer(config, bean, reader);
-    }
-
-    @Override
-    public JsonDeserializer<?> modifyArrayDeserializer(
+    public ValueDeserializer<?> modifyArrayDeserializer(
             DeserializationConfig config,
             ArrayType type,
-            BeanDescription bean,
-            JsonDeserializer<?> reader) {
+            BeanDescription.Supplier bean,
+            ValueDeserializer<?> reader) {
         return type.getContentType().isPrimitive() && isBuiltIn(reader)
                 ? new ScalarReader(reader, type.getRawClass())
                 : reader;
     }
 
     @Override
-    public JsonDeserializer<?> modifyCollectionDeserializer(
+    public ValueDeserializer<?> modifyCollectionDeserializer(
             DeserializationConfig config,
             CollectionType type,
-            BeanDescription bean,
-            JsonDeserializer<?> reader) {
+            BeanDescription.Supplier bean,
+            ValueDeserializer<?> reader) {
         return reader instanceof CollectionDeserializer && type.isTypeOrSubTypeOf(HashSet.class)
                 ? new CollisionLimit(reader)
                 : reader;
     }
 
     @Override
-    public JsonDeserializer<?> modifyMapDeserializer(
+    public ValueDeserializer<?> modifyMapDeserializer(
             DeserializationConfig config,
             MapType type,
-            BeanDescription bean,
-            JsonDeserializer<?> reader) {
+            BeanDescription.Supplier bean,
+            ValueDeserializer<?> reader) {
         // a hash table sorts strings that collide
         boolean isSorted =
                 type.getKeyType().isTypeOrSuperTypeOf(String.class)
@@ -182,8 +185,7 @@ public final class ExactValues extends BeanDeserializerModifier {
         }
         return new KeyDeserializer() {
             @Override
-            public Object deserializeKey(String name, DeserializationContext context)
-                    throws IOException {
+            public Object deserializeKey(String name, DeserializationContext context) {
                 InputScalars.require(type.getRawClass(), name);
                 Object key = reader.deserializeKey(name, context);
                 if (key == null) {
@@ -196,7 +198,7 @@ public final class ExactValues extends BeanDeserializerModifier {
 
     /// The application's deserializers have their own syntax.
     private static boolean isBuiltIn(Object reader) {
-        return reader.getClass().getName().startsWith("com.fasterxml.jackson.");
+        return reader.getClass().getName().startsWith("tools.jackson.");
     }
 
     /// Reads a scalar, a tree, an array of primitives, or a date as an array of its fields.
@@ -205,22 +207,21 @@ public final class ExactValues extends BeanDeserializerModifier {
 
         private final Class<?> type;
 
-        ScalarReader(JsonDeserializer<?> reader, Class<?> type) {
+        ScalarReader(ValueDeserializer<?> reader, Class<?> type) {
             super(reader);
             this.type = type;
         }
 
         @Override
-        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
             return new ScalarReader(reader, type);
         }
 
         @Override
-        public Object deserialize(JsonParser in, DeserializationContext context)
-                throws IOException {
+        public Object deserialize(JsonParser in, DeserializationContext context) {
             if (JsonNode.class.isAssignableFrom(type)) {
                 if (in.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
-                    InputScalars.require(Number.class, in.getText());
+                    InputScalars.require(Number.class, in.getString());
                 }
                 return super.deserialize(elements(in, Number.class), context);
             }
@@ -232,7 +233,7 @@ public final class ExactValues extends BeanDeserializerModifier {
             if (type.isArray() || !in.currentToken().isScalarValue()) {
                 return super.deserialize(in, context);
             }
-            String text = in.getText();
+            String text = in.getString();
             boolean isNumber = in.currentToken().isNumeric();
             InputScalars.require(type, text);
             Object value = super.deserialize(in, context);
@@ -245,11 +246,11 @@ public final class ExactValues extends BeanDeserializerModifier {
         private JsonParser elements(JsonParser in, Class<?> element) {
             return new JsonParserDelegate(in) {
                 @Override
-                public JsonToken nextToken() throws IOException {
+                public JsonToken nextToken() {
                     JsonToken token = super.nextToken();
                     if (token != null
                             && (type.isArray() ? token.isScalarValue() : token.isNumeric())) {
-                        InputScalars.require(element, getText());
+                        InputScalars.require(element, getString());
                     }
                     return token;
                 }
@@ -257,17 +258,19 @@ public final class ExactValues extends BeanDeserializerModifier {
         }
 
         @Override
-        public Object getNullValue(DeserializationContext context) throws JsonMappingException {
+        public Object getNullValue(DeserializationContext context) {
             if (type.isPrimitive()) {
-                throw JsonMappingException.from(context, "null does not fit the type " + type);
+                throw DatabindException.from(context, "null does not fit the type " + type);
             }
             return super.getNullValue(context);
         }
 
         /// A client with an older program omits the fields that were added since.
         @Override
-        public Object getAbsentValue(DeserializationContext context) throws JsonMappingException {
-            return getDelegatee().getAbsentValue(context);
+        public Object getAbsentValue(DeserializationContext context) {
+            return context.isEnabled(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                    ? getNullValue(context)
+                    : getDelegatee().getAbsentValue(context);
         }
     }
 }

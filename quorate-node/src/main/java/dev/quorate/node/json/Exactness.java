@@ -1,6 +1,5 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.databind.JavaType;
 import dev.quorate.mapping.TypeGraph;
 import dev.quorate.mapping.ValueComparison;
 import dev.quorate.service.Codec;
@@ -8,6 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JavaType;
 
 /// How the values of a [JsonCodec] are checked for changes. Thread-safe.
 ///
@@ -44,6 +44,7 @@ record Exactness<T extends @Nullable Object>(
                 && TypeGraph.classesOf(type.getRawClass()).stream()
                         .allMatch(one ->
                                 (one.isRecord() || one.isEnum() || one.isInterface())
-                                        && !TypeGraph.mentions(one, "com/fasterxml/jackson/"));
+                                        && !TypeGraph.mentions(one, "com/fasterxml/jackson/")
+                                        && !TypeGraph.mentions(one, "tools/jackson/"));
     }
 }

@@ -1,7 +1,5 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.mapping.TypeGraph;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
@@ -21,6 +19,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.util.ClassUtil;
 
 /// Digests of the Java fields of a decoded value, by their paths (rule V4). Two programs read a
 /// value alike if the digests that both have are equal.

@@ -1,17 +1,18 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.util.ClassUtil;
-import dev.quorate.mapping.jackson2.CompositeKeys;
+import dev.quorate.mapping.CompositeKeys;
 import dev.quorate.types.Bytes;
-import java.io.IOException;
 import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.util.ClassUtil;
 
 /// The reader with [ExactValues] for the requests of one type. It is an attribute of that type's
 /// ordinary reader, and is built at its first use. Thread-safe.
@@ -40,7 +41,7 @@ final class InputReader {
                     mapper.readerFor(type)
                             .withAttribute(CompositeKeys.MAPPER, mapper)
                             .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                            .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+                            .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION);
             exact = known;
         }
         return known;
@@ -49,14 +50,14 @@ final class InputReader {
     /// Checks the numbers without quotes, also those for the application's own deserializers.
     ///
     /// @throws NumberTooLarge if one exceeds the limits
-    void requireSmallTokens(Bytes json) throws IOException {
+    void requireSmallTokens(Bytes json) {
         if (!mayHaveLargeNumber(json)) {
             return;
         }
         try (JsonParser in = reader().createParser(json.toByteArray())) {
             for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
                 if (token.isNumeric()) {
-                    InputScalars.require(BigDecimal.class, in.getText());
+                    InputScalars.require(BigDecimal.class, in.getString());
                 }
             }
         }
@@ -72,9 +73,9 @@ final class InputReader {
         try {
             requireSmallTokens(json);
             var _ =
-                    reader().without(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+                    reader().without(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
                             .readValue(json.toByteArray());
-        } catch (IOException | RuntimeException failure) {
+        } catch (RuntimeException failure) {
             // the ordinary reader decides on all other failures
             if (ClassUtil.getRootCause(failure) instanceof NumberTooLarge tooLarge) {
                 throw tooLarge;

@@ -1,20 +1,11 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.api.StateMachine.SnapshotReader;
 import dev.quorate.api.StateMachine.SnapshotWriter;
-import dev.quorate.mapping.MappedClass;
+import dev.quorate.mapping.CompositeKeys;
+import dev.quorate.mapping.JsonMapping;
 import dev.quorate.mapping.RenamedFields;
 import dev.quorate.mapping.ValueComparison;
-import dev.quorate.mapping.jackson2.CompositeKeys;
 import dev.quorate.message.JsonSurrogates;
 import dev.quorate.olddata.PastFeature;
 import dev.quorate.service.Codec;
@@ -23,15 +14,25 @@ import dev.quorate.types.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.deser.DeserializationContextExt;
+import tools.jackson.databind.util.ClassUtil;
 
 /// The JSON of one type.
 ///
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// @param stricter null if this is the strict codec, or that for older releases
 /// @param marks wraps a generator
 /// @param values null if they need no check
-/// @param fallback decodes data that the reader cannot; gives null if it cannot either
+
 record JsonCodec<T extends @Nullable Object>(
         ObjectReader reader,
         ObjectWriter writer,
@@ -48,7 +49,6 @@ record JsonCodec<T extends @Nullable Object>(
         @Nullable Codec<T> stricter,
         UnaryOperator<JsonGenerator> marks,
         @Nullable ValueCheck values,
-        Function<Bytes, @Nullable T> fallback,
         Exactness<T> exactness)
         implements Codec<T> {
     /// An attribute of readers that need neither their source nor a table of names of their own.
@@ -63,7 +63,7 @@ record JsonCodec<T extends @Nullable Object>(
     /// An attribute of readers that skip the fields which their classes lack.
     static final Object SKIPS_UNKNOWN = new Object();
 
-    /// An attribute of the readers of replies: the [MappedClass.Source] for [RenamedFields].
+    /// An attribute of the readers of replies: the [JsonMapping] for [RenamedFields].
     static final Object REPLY_CLASSES = new Object();
 
     /// How the type relates to those of other versions of the program.
@@ -161,7 +161,7 @@ record JsonCodec<T extends @Nullable Object>(
             if (values != null) {
                 values.check(value, reader.getValueType());
             }
-        } catch (IOException failure) {
+        } catch (IOException | JacksonException failure) {
             throw new IllegalArgumentException(
                     "cannot be written as JSON: " + cause(failure), failure);
         }
@@ -177,7 +177,7 @@ record JsonCodec<T extends @Nullable Object>(
     private void write(ObjectWriter with, T value, OutputStream target) {
         try (JsonGenerator out = marks.apply(with.createGenerator(target))) {
             with.writeValue(out, value);
-        } catch (IOException failure) {
+        } catch (JacksonException failure) {
             throw new IllegalArgumentException(
                     "cannot be written as JSON: " + cause(failure), failure);
         }
@@ -186,45 +186,30 @@ record JsonCodec<T extends @Nullable Object>(
     @Override
     public T decode(Bytes encoded) {
         byte[] source = encoded.toByteArray();
-        try {
-            ObjectReader own = readerOf(at -> at < source.length ? source[(int) at] : -1);
-            if (own.getAttributes().getAttribute(REPLY_CLASSES)
-                    instanceof MappedClass.Source classes) {
-                return readReply(own, classes, source);
-            }
-            if (own.getAttributes().getAttribute(WHOLE_NUMBERS) == null) {
-                return own.readValue(source);
-            }
-            try (JsonParser in = new WholeNumbers(own.createParser(source))) {
-                return own.readValue(in);
-            }
-        } catch (IOException failure) {
+        ObjectReader own = readerOf(at -> at < source.length ? source[(int) at] : -1);
+        boolean isWhole = own.getAttributes().getAttribute(WHOLE_NUMBERS) != null;
+        try (JsonParser in = parser((factory, context) -> factory.createParser(context, source))) {
+            return own.getAttributes().getAttribute(REPLY_CLASSES) instanceof JsonMapping classes
+                    ? readReply(own, in, classes, source)
+                    : own.readValue(isWhole ? new WholeNumbers(in) : in);
+        } catch (JacksonException failure) {
             return decodeAfter(failure, () -> encoded);
         }
     }
 
-    private T readReply(ObjectReader own, MappedClass.Source classes, byte[] source)
-            throws IOException {
+    private T readReply(ObjectReader own, JsonParser in, JsonMapping classes, byte[] source) {
         RenamedFields unknown = new RenamedFields();
-        T value = own.withAttribute(RenamedFields.class, unknown).readValue(source);
-        unknown.check(
-                classes,
-                () -> {
-                    try {
-                        return own.forType(Object.class).readValue(source);
-                    } catch (IOException impossible) {
-                        throw new UncheckedIOException(impossible);
-                    }
-                });
+        T value = own.withAttribute(RenamedFields.class, unknown).readValue(in);
+        unknown.check(classes, () -> own.forType(Object.class).readValue(source));
         return value;
     }
 
     @Override
     public T decodeFrom(Supplier<SnapshotReader> source) {
-        RecentInput in = new RecentInput(source.get());
-        try {
-            return readerOf(in::at).readValue(in);
-        } catch (IOException failure) {
+        RecentInput recent = new RecentInput(source.get());
+        try (JsonParser in = parser((factory, context) -> factory.createParser(context, recent))) {
+            return readerOf(recent::at).readValue(in);
+        } catch (JacksonException failure) {
             return decodeAfter(
                     failure,
                     () -> {
@@ -249,42 +234,45 @@ record JsonCodec<T extends @Nullable Object>(
         }
     }
 
-    private ObjectReader readerOf(LongToIntFunction source) {
-        if (reader.getAttributes().getAttribute(FIXED_NAMES) != null) {
-            return reader;
-        }
-        // parsers of one factory share a table of names, and each copies it to add the key of a map
-        JsonFactory shared = reader.getFactory();
-        JsonFactory own = shared.copy().setCodec(shared.getCodec());
-        return reader.with(own).withAttribute(OrderReader.SOURCE, source);
+    private boolean hasFixedNames() {
+        return reader.getAttributes().getAttribute(FIXED_NAMES) != null;
     }
 
-    private T decodeAfter(IOException failure, Supplier<Bytes> encoded) {
+    private ObjectReader readerOf(LongToIntFunction source) {
+        return hasFixedNames() ? reader : reader.withAttribute(OrderReader.SOURCE, source);
+    }
+
+    private JsonParser parser(
+            BiFunction<TokenStreamFactory, ObjectReadContext, JsonParser> create) {
+        // parsers of one factory share a table of names, and each copies it to add the key of a map
+        TokenStreamFactory shared = reader.parserFactory();
+        DeserializationContextExt context = mapper()._deserializationContext();
+        return context.assignAndReturnParser(
+                create.apply(hasFixedNames() ? shared : shared.copy(), context));
+    }
+
+    private T decodeAfter(JacksonException failure, Supplier<Bytes> encoded) {
         if (reader.getAttributes().getAttribute(ANY_TEXT) == null
-                || !(ClassUtil.getRootCause(failure) instanceof JsonParseException)) {
-            return fallBack(failure, encoded);
+                || !(ClassUtil.getRootCause(failure) instanceof StreamReadException)) {
+            throw unreadable(failure);
         }
         String json = JsonSurrogates.unescape(encoded.get().toUtf8());
-        try {
-            return readerOf(at -> at < json.length() ? json.charAt((int) at) : -1).readValue(json);
-        } catch (IOException again) {
-            return fallBack(again, encoded);
+        try (JsonParser in = parser((factory, context) -> factory.createParser(context, json))) {
+            return readerOf(at -> at < json.length() ? json.charAt((int) at) : -1).readValue(in);
+        } catch (JacksonException again) {
+            throw unreadable(again);
         }
     }
 
-    private T fallBack(IOException failure, Supplier<Bytes> encoded) {
-        if (ClassUtil.getRootCause(failure) instanceof UnknownField unknown) {
-            throw unknown;
-        }
-        T other = fallback.apply(encoded.get());
-        if (other != null) {
-            return other;
-        }
-        throw new IllegalArgumentException("cannot be read as JSON: " + cause(failure), failure);
+    private static RuntimeException unreadable(JacksonException failure) {
+        return ClassUtil.getRootCause(failure) instanceof UnknownField unknown
+                ? unknown
+                : new IllegalArgumentException(
+                        "cannot be read as JSON: " + cause(failure), failure);
     }
 
-    static String cause(IOException failure) {
-        return failure instanceof JsonProcessingException json
+    static String cause(Exception failure) {
+        return failure instanceof JacksonException json
                 ? json.getOriginalMessage()
                 : String.valueOf(failure.getMessage());
     }
@@ -345,7 +333,6 @@ record JsonCodec<T extends @Nullable Object>(
                 stricter,
                 marks,
                 values,
-                fallback,
                 checks);
     }
 
@@ -359,7 +346,6 @@ record JsonCodec<T extends @Nullable Object>(
                 null,
                 marks,
                 values == null ? null : values.allowingShared(),
-                fallback,
                 exactness.with(Codec::deterministic));
     }
 

@@ -1,31 +1,12 @@
 package dev.quorate.node.json;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.Module;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.cfg.DeserializerFactoryConfig;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerFactory;
-import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
-import com.fasterxml.jackson.databind.deser.DeserializerFactory;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
+import dev.quorate.mapping.BeanShapes;
+import dev.quorate.mapping.CompositeKeys;
+import dev.quorate.mapping.JsonMapping;
+import dev.quorate.mapping.ReportedFields;
 import dev.quorate.mapping.TypeGraph;
 import dev.quorate.mapping.ValueComparison;
-import dev.quorate.mapping.jackson2.BeanShapes;
-import dev.quorate.mapping.jackson2.CompositeKeys;
-import dev.quorate.mapping.jackson2.Jackson2Mapping;
-import dev.quorate.mapping.jackson2.ReportedFields;
-import dev.quorate.mapping.jackson2.SealedTypes;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
@@ -33,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,8 +25,20 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.databind.JacksonModule;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.DeserializerFactoryConfig;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
-/// The mappers of services. Their modules are fixed; [ClassPathModules] has the exception.
+/// The codecs of entities and services.
 public final class JsonFormats {
     /// What is encoded.
     public enum Use {
@@ -68,9 +62,7 @@ public final class JsonFormats {
 
     private static final AtomicLong CODECS = new AtomicLong();
 
-    private final List<Module> modules;
-    private final boolean areFound;
-    private final @Nullable ClassPathModules fallback;
+    private final List<JacksonModule> modules;
 
     /// False for the mapping before cluster version 7.
     private final boolean isExact;
@@ -78,7 +70,7 @@ public final class JsonFormats {
     private final Supplier<JsonFormats> counterpart;
     private final Map<Use, ValueComparison> comparisons = new ConcurrentHashMap<>();
     private final Supplier<ObjectMapper> replies =
-            Exactness.once(() -> ReportedFields.in(currentMapper(Use.ROW)));
+            Exactness.once(() -> ReportedFields.in(current(Use.ROW)).build());
     private final Map<Strictness, ObjectMapper> strict = new ConcurrentHashMap<>();
     private final Map<Use, ObjectMapper> current = new ConcurrentHashMap<>();
     private final Map<Use, ObjectMapper> legacy = new ConcurrentHashMap<>();
@@ -86,17 +78,8 @@ public final class JsonFormats {
     /// Creates the formats.
     ///
     /// @param modules those that the application adds
-    public JsonFormats(List<? extends Module> modules) {
-        this(modules, /* areFound= */ false, /* fallback= */ null);
-    }
-
-    /// @param areFound whether the modules are from the class path
-    /// @param fallback reads what these formats cannot
-    JsonFormats(
-            List<? extends Module> modules, boolean areFound, @Nullable ClassPathModules fallback) {
+    public JsonFormats(List<? extends JacksonModule> modules) {
         this.modules = List.copyOf(modules);
-        this.areFound = areFound;
-        this.fallback = fallback;
         isExact = true;
         counterpart = Exactness.once(() -> new JsonFormats(this));
     }
@@ -104,8 +87,7 @@ public final class JsonFormats {
     /// The former mapping with the same modules.
     private JsonFormats(JsonFormats exact) {
         modules = exact.modules;
-        areFound = exact.areFound;
-        fallback = exact.fallback;
+
         isExact = false;
         counterpart = () -> exact;
     }
@@ -130,7 +112,7 @@ public final class JsonFormats {
                     json.writer()
                             .withAttribute(SortingWriter.Scope.class, SortingWriter.Scope.ALL)
                             .writeValueAsBytes(json.decode(encoded)));
-        } catch (JsonProcessingException | IllegalArgumentException _) {
+        } catch (JacksonException | IllegalArgumentException _) {
             return encoded;
         }
     }
@@ -151,6 +133,7 @@ public final class JsonFormats {
     /// @throws IllegalArgumentException if its values would not be decoded again
     public <T extends @Nullable Object> Codec<T> codec(Use use, JavaType type, String name) {
         ObjectMapper mapper = current.computeIfAbsent(use, this::currentMapper);
+
         TypeCheck check = TypeCheck.of(mapper, type, name);
         if (isExact) {
             check.warnings()
@@ -160,7 +143,7 @@ public final class JsonFormats {
                 new Exactness<T>(
                         isExact
                                 ? comparisons.computeIfAbsent(
-                                        use, _ -> new ValueComparison(new Jackson2Mapping(mapper)))
+                                        use, _ -> new ValueComparison(new JsonMapping(mapper)))
                                 : null,
                         !isExact || (!check.hasUntyped() && Exactness.isPlain(type)),
                         check.loss(),
@@ -205,8 +188,7 @@ public final class JsonFormats {
         // other values may be replies, whose encoding must not fail where earlier releases succeed
         ValueCheck states = use == Use.STATE ? values : null;
         UnaryOperator<JsonGenerator> marks = out -> new OrderWriter(out, use == Use.STATE);
-        Function<Bytes, @Nullable T> other =
-                fallback == null ? _ -> null : fallback.<T>reader(use, type, name);
+
         ObjectMapper old = legacy.computeIfAbsent(use, this::legacyMapper);
         ObjectMapper exact =
                 strictMapper(
@@ -220,7 +202,6 @@ public final class JsonFormats {
                         null,
                         out -> out,
                         states,
-                        other,
                         exactness.with(Codec::legacy));
         Codec<T> stricter =
                 new JsonCodec<T>(
@@ -231,7 +212,6 @@ public final class JsonFormats {
                         null,
                         marks,
                         values,
-                        _ -> null,
                         exactness.with(Codec::strict));
         return new JsonCodec<T>(
                 reader(mapper, type),
@@ -241,7 +221,6 @@ public final class JsonFormats {
                 stricter,
                 marks,
                 states,
-                other,
                 exactness);
     }
 
@@ -277,12 +256,11 @@ public final class JsonFormats {
                         null,
                         out -> out,
                         values,
-                        _ -> null,
                         exactness.with(Codec::strict));
         return new JsonCodec<T>(
                 isExact && (!TypeGraph.isOfJdk(type.getRawClass()) || type.hasGenericTypes())
                         ? readers.apply(replies.get())
-                                .withAttribute(JsonCodec.REPLY_CLASSES, new Jackson2Mapping(plain))
+                                .withAttribute(JsonCodec.REPLY_CLASSES, new JsonMapping(plain))
                         : readers.apply(plain),
                 writer,
                 versions,
@@ -290,7 +268,6 @@ public final class JsonFormats {
                 stricter,
                 out -> out,
                 values,
-                _ -> null,
                 exactness);
     }
 
@@ -309,84 +286,65 @@ public final class JsonFormats {
                 kind,
                 _ -> {
                     BeanShapes shapes = new BeanShapes(plain);
-                    ObjectMapper mapper =
-                            currentMapper(kind.use())
+                    JsonMapper.Builder mapper =
+                            current(kind.use())
                                     .clearProblemHandlers()
                                     .addHandler(
-                                            new UnknownFieldHandler(shapes, /* isStrict= */ true));
-                    var writers =
-                            mapper.getSerializerFactory()
-                                    .withSerializerModifier(
-                                            new UnusedProperties(
-                                                    new AbsentValues(plain),
-                                                    kind.omitsEmpty(),
-                                                    kind.use() == Use.ROW));
-                    return mapper.setSerializerFactory(
-                            kind.keepsDerived()
-                                    ? writers
-                                    : writers.withSerializerModifier(
-                                            new DerivedProperties(shapes)));
+                                            new UnknownFieldHandler(shapes, /* isStrict= */ true))
+                                    .addModule(
+                                            new SimpleModule("quorate-unused")
+                                                    .setSerializerModifier(
+                                                            new UnusedProperties(
+                                                                    new AbsentValues(plain),
+                                                                    kind.omitsEmpty(),
+                                                                    kind.use() == Use.ROW)));
+                    if (!kind.keepsDerived()) {
+                        mapper.addModule(
+                                new SimpleModule("quorate-derived")
+                                        .setSerializerModifier(new DerivedProperties(shapes)));
+                    }
+                    return mapper.build();
                 });
     }
 
     private ObjectMapper currentMapper(Use use) {
-        ObjectMapper mapper = Jackson2Mapping.keepZones(base(use));
+        return current(use).build();
+    }
+
+    private JsonMapper.Builder current(Use use) {
+        JsonMapper.Builder mapper = JsonMapping.keepZones(base(use));
         // a number has no zone, and Jackson misreads some negative ones
         for (Class<?> time :
                 List.of(Instant.class, Duration.class, OffsetDateTime.class, ZonedDateTime.class)) {
-            mapper.configOverride(time)
-                    .setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING));
+            mapper.withConfigOverride(
+                    time, own -> own.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING)));
         }
         return mapper;
     }
 
     /// Writes as the releases before cluster version 4 do: maps sorted, times without their zone.
     private ObjectMapper legacyMapper(Use use) {
-        return base(use).enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
+        return base(use).enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
     }
 
-    private ObjectMapper base(Use use) {
+    private JsonMapper.Builder base(Use use) {
         StreamReadConstraints.Builder limits =
                 StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE);
         if (use != Use.REQUEST) {
             limits.maxNameLength(Integer.MAX_VALUE).maxNumberLength(Integer.MAX_VALUE);
         }
-        // names are the keys of maps: there may be millions, with any hashes
-        JsonFactory factory =
-                JsonFactory.builder()
-                        .streamReadConstraints(limits.build())
-                        .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                        .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
-                        .build();
-        DeserializerFactory readers =
-                use == Use.ROW
-                        ? BeanDeserializerFactory.instance
-                        : new OrderReaders(new DeserializerFactoryConfig(), use == Use.STATE);
-        ObjectMapper mapper =
-                Jackson2Mapping.begin(
-                                new ObjectMapper(
-                                        factory,
-                                        null,
-                                        new DefaultDeserializationContext.Impl(readers)),
-                                isExact)
-                        .registerModules(
-                                new CollectionsModule(use),
-                                new Jdk8Module(),
-                                new JavaTimeModule(),
-                                new ParameterNamesModule())
-                        .registerModules(modules)
-                        .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-        if (areFound) {
-            // the release that found modules did not use their annotations, which can rename
-            // properties
-            mapper.setAnnotationIntrospector(new SealedTypes());
-        }
-        if (isExact) {
-            Jackson2Mapping.finish(mapper);
+        List<JacksonModule> all = new ArrayList<>(modules);
+        all.addFirst(new CollectionsModule(use));
+        JsonMapper.Builder mapper = JsonMapping.builder(limits, all, isExact);
+        if (use != Use.ROW) {
+            mapper.deserializerFactory(
+                    new OrderReaders(new DeserializerFactoryConfig(), use == Use.STATE));
         }
         return use == Use.REPLY
                 ? mapper
                 : mapper.addHandler(
-                        new UnknownFieldHandler(new BeanShapes(mapper), /* isStrict= */ false));
+                        new UnknownFieldHandler(
+                                new BeanShapes(JsonMapping.builder(limits, all, isExact).build()),
+                                /* isStrict= */ false));
     }
 }

@@ -6,24 +6,11 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
-import com.fasterxml.jackson.databind.jsontype.NamedType;
+import dev.quorate.mapping.BeanShapes;
 import dev.quorate.mapping.MappingRules;
-import dev.quorate.mapping.jackson2.BeanShapes;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
-import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,6 +24,20 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.NamedType;
 
 /// Derives the [Shape] of a type by reflection, from the way in which Jackson writes it (rule V1).
 public final class JsonShapes {
@@ -46,6 +47,9 @@ public final class JsonShapes {
     private static final int PARTS_MAX = 5_000;
     private static final int TEXT_LENGTH_MAX = 60;
     private static final String OWN_FORMAT = "a format of the application";
+
+    /// The text of a fact is stored.
+    private static final ObjectMapper FACTS = JsonMapper.builderWithJackson2Defaults().build();
 
     private final ObjectMapper mapper;
     private final SerializationConfig config;
@@ -57,7 +61,7 @@ public final class JsonShapes {
 
     private JsonShapes(ObjectMapper mapper) {
         this.mapper = mapper;
-        config = mapper.getSerializationConfig();
+        config = mapper.serializationConfig();
     }
 
     /// The shape of a codec's values.
@@ -70,8 +74,8 @@ public final class JsonShapes {
     /// One encoded value, as facts.
     public static Shape ofValue(Bytes json) {
         try {
-            return facts(new ObjectMapper().readTree(json.toByteArray()));
-        } catch (IOException _) {
+            return facts(FACTS.readTree(json.toByteArray()));
+        } catch (JacksonException _) {
             return Shape.of(Shape.UNKNOWN).as(Shape.Role.FACT);
         }
     }
@@ -123,7 +127,7 @@ public final class JsonShapes {
         if (raw.isPrimitive() || raw.isArray() || raw.getName().startsWith("java.")) {
             return Shape.of(raw.getSimpleName());
         }
-        BeanDescription bean = config.introspect(type);
+        BeanDescription bean = new BeanShapes(mapper).written(type);
         if (raw.isEnum()) {
             return Shape.of("an enum", constants(raw));
         }
@@ -147,10 +151,10 @@ public final class JsonShapes {
             Enum<?> constant = (Enum<?>) each;
             JsonNode stored = mapper.valueToTree(constant);
             parts.put(
-                    stored.isValueNode() ? stored.asText() : constant.name(),
+                    stored.isValueNode() ? stored.asString() : constant.name(),
                     new Shape(
                             // a number may be the position, which another constant can take
-                            stored.isTextual() ? "a constant" : constant.name(),
+                            stored.isString() ? "a constant" : constant.name(),
                             Shape.Role.ALTERNATIVE,
                             Shape.Status.USED,
                             SinceVersions.ofConstant(constant),
@@ -208,7 +212,8 @@ public final class JsonShapes {
             if (accessor != null
                     && !isOneWay(accessor)
                     && (property.couldDeserialize()
-                            || (reader != null && reader.findProperty(name) != null))) {
+                            || (reader != null
+                                    && reader.findProperty(property.getFullName()) != null))) {
                 parts.put(
                         name,
                         field(property, accessor, isArray ? " at position " + parts.size() : ""));
@@ -234,7 +239,7 @@ public final class JsonShapes {
             BeanPropertyDefinition property, AnnotatedMember accessor, String position) {
         JsonSerialize writer = accessor.getAnnotation(JsonSerialize.class);
         Shape content =
-                writer != null && writer.using() != JsonSerializer.None.class
+                writer != null && writer.using() != ValueSerializer.None.class
                         ? Shape.of(OWN_FORMAT)
                         : visit(property.getPrimaryType());
         JsonAlias former = accessor.getAnnotation(JsonAlias.class);

@@ -1,8 +1,5 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.PrintableText;
@@ -20,6 +17,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The stored fields that one call has met and its program does not know, and their way back into
 /// what it writes (rule V3). Not thread-safe.

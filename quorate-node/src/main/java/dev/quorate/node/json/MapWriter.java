@@ -1,26 +1,23 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.type.WritableTypeId;
-import com.fasterxml.jackson.databind.BeanProperty;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
-import com.fasterxml.jackson.databind.ser.ContainerSerializer;
-import com.fasterxml.jackson.databind.ser.ContextualSerializer;
-import com.fasterxml.jackson.databind.ser.std.MapSerializer;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.type.WritableTypeId;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.jsontype.TypeSerializer;
+import tools.jackson.databind.ser.jdk.MapSerializer;
+import tools.jackson.databind.ser.std.StdContainerSerializer;
 
 /// Writes maps with an order in that order, and others sorted by key, so that equal maps have equal
 /// bytes in every JVM.
-final class MapWriter extends ContainerSerializer<Map<?, ?>> implements ContextualSerializer {
+final class MapWriter extends StdContainerSerializer<Map<?, ?>> {
     private static final long serialVersionUID = 1L;
 
     private final MapSerializer plain;
@@ -67,28 +64,27 @@ final class MapWriter extends ContainerSerializer<Map<?, ?>> implements Contextu
     }
 
     @Override
-    public void serialize(Map<?, ?> map, JsonGenerator out, SerializerProvider provider)
-            throws IOException {
+    public void serialize(Map<?, ?> map, JsonGenerator out, SerializationContext provider) {
         plain.serialize(ordered(map), out, provider);
     }
 
     @Override
     public void serializeWithType(
-            Map<?, ?> map, JsonGenerator out, SerializerProvider provider, TypeSerializer types)
-            throws IOException {
-        WritableTypeId id = types.writeTypePrefix(out, types.typeId(map, JsonToken.START_OBJECT));
+            Map<?, ?> map, JsonGenerator out, SerializationContext provider, TypeSerializer types) {
+        WritableTypeId id =
+                types.writeTypePrefix(out, provider, types.typeId(map, JsonToken.START_OBJECT));
         plain.serializeWithoutTypeInfo(ordered(map), out, provider);
-        types.writeTypeSuffix(out, id);
+        types.writeTypeSuffix(out, provider, id);
     }
 
     @Override
-    public JsonSerializer<?> createContextual(SerializerProvider provider, BeanProperty property)
-            throws JsonMappingException {
+    public ValueSerializer<?> createContextual(
+            SerializationContext provider, BeanProperty property) {
         return new MapWriter((MapSerializer) plain.createContextual(provider, property), isState);
     }
 
     @Override
-    public boolean isEmpty(SerializerProvider provider, Map<?, ?> map) {
+    public boolean isEmpty(SerializationContext provider, Map<?, ?> map) {
         return plain.isEmpty(provider, map);
     }
 
@@ -98,7 +94,7 @@ final class MapWriter extends ContainerSerializer<Map<?, ?>> implements Contextu
     }
 
     @Override
-    public JsonSerializer<?> getContentSerializer() {
+    public ValueSerializer<?> getContentSerializer() {
         return plain.getContentSerializer();
     }
 
@@ -108,7 +104,7 @@ final class MapWriter extends ContainerSerializer<Map<?, ?>> implements Contextu
     }
 
     @Override
-    protected ContainerSerializer<?> _withValueTypeSerializer(TypeSerializer types) {
-        return new MapWriter(plain._withValueTypeSerializer(types), isState);
+    protected StdContainerSerializer<?> _withValueTypeSerializer(TypeSerializer types) {
+        return new MapWriter((MapSerializer) plain.withValueTypeSerializer(types), isState);
     }
 }

@@ -1,13 +1,5 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.json.ReaderBasedJsonParser;
-import com.fasterxml.jackson.core.json.UTF8StreamJsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -18,6 +10,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.ReaderBasedJsonParser;
+import tools.jackson.core.json.UTF8StreamJsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
 
 /// Reads a map or collection into a class with the [Ordering] that it was written with. Without a
 /// mark it gets the class that Jackson chooses, as in all releases.
@@ -36,23 +35,23 @@ final class OrderReader extends DelegatingDeserializer {
         private static final long serialVersionUID = 1L;
     }
 
-    OrderReader(JsonDeserializer<?> plain, Class<?> declared) {
+    OrderReader(ValueDeserializer<?> plain, Class<?> declared) {
         super(plain);
         this.declared = declared;
     }
 
     @Override
-    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> plain) {
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> plain) {
         return new OrderReader(plain, declared);
     }
 
     @Override
-    public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
+    public Object deserialize(JsonParser in, DeserializationContext context) {
         Object empty = null;
         if ((in instanceof UTF8StreamJsonParser || in instanceof ReaderBasedJsonParser)
                 && in.currentToken().isStructStart()
                 && context.getAttribute(SOURCE) instanceof LongToIntFunction source) {
-            JsonLocation start = in.currentTokenLocation();
+            TokenStreamLocation start = in.currentTokenLocation();
             long next = Math.max(start.getByteOffset(), start.getCharOffset()) + 1;
             Ordering ordering = Ordering.ofMark((byte) source.applyAsInt(next));
             empty = Map.class.isAssignableFrom(declared) ? map(ordering) : collection(ordering);

@@ -1,22 +1,21 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.cfg.DeserializerFactoryConfig;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerFactory;
-import com.fasterxml.jackson.databind.deser.DeserializerFactory;
-import com.fasterxml.jackson.databind.deser.std.CollectionDeserializer;
-import com.fasterxml.jackson.databind.deser.std.MapDeserializer;
-import com.fasterxml.jackson.databind.deser.std.StringCollectionDeserializer;
-import com.fasterxml.jackson.databind.type.CollectionType;
-import com.fasterxml.jackson.databind.type.MapType;
+import dev.quorate.mapping.StoredReaders;
 import java.util.List;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.DeserializerFactoryConfig;
+import tools.jackson.databind.deser.DeserializerFactory;
+import tools.jackson.databind.deser.jdk.CollectionDeserializer;
+import tools.jackson.databind.deser.jdk.MapDeserializer;
+import tools.jackson.databind.deser.jdk.StringCollectionDeserializer;
+import tools.jackson.databind.type.CollectionType;
+import tools.jackson.databind.type.MapType;
 
 /// Installs [OrderReader]. A module could not: it sees only the class that Jackson has chosen for a
 /// declared interface.
-final class OrderReaders extends BeanDeserializerFactory {
+final class OrderReaders extends StoredReaders {
     private static final long serialVersionUID = 1L;
 
     private final boolean isState;
@@ -27,25 +26,23 @@ final class OrderReaders extends BeanDeserializerFactory {
     }
 
     @Override
-    public DeserializerFactory withConfig(DeserializerFactoryConfig config) {
+    protected DeserializerFactory copyWith(DeserializerFactoryConfig config) {
         return new OrderReaders(config, isState);
     }
 
     @Override
-    public JsonDeserializer<?> createMapDeserializer(
-            DeserializationContext context, MapType type, BeanDescription bean)
-            throws JsonMappingException {
-        JsonDeserializer<?> reader = super.createMapDeserializer(context, type, bean);
+    public ValueDeserializer<?> createMapDeserializer(
+            DeserializationContext context, MapType type, BeanDescription.Supplier bean) {
+        ValueDeserializer<?> reader = super.createMapDeserializer(context, type, bean);
         return isState && reader instanceof MapDeserializer
                 ? new OrderReader(reader, type.getRawClass())
                 : reader;
     }
 
     @Override
-    public JsonDeserializer<?> createCollectionDeserializer(
-            DeserializationContext context, CollectionType type, BeanDescription bean)
-            throws JsonMappingException {
-        JsonDeserializer<?> reader = super.createCollectionDeserializer(context, type, bean);
+    public ValueDeserializer<?> createCollectionDeserializer(
+            DeserializationContext context, CollectionType type, BeanDescription.Supplier bean) {
+        ValueDeserializer<?> reader = super.createCollectionDeserializer(context, type, bean);
         boolean isPlain =
                 reader instanceof CollectionDeserializer
                         || reader instanceof StringCollectionDeserializer;

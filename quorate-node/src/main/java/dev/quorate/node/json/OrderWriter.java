@@ -1,12 +1,11 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
-import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.util.JsonGeneratorDelegate;
 
 /// Writes the [Ordering] of sets and priority queues, and in states also that of maps.
 final class OrderWriter extends JsonGeneratorDelegate {
@@ -18,7 +17,7 @@ final class OrderWriter extends JsonGeneratorDelegate {
     }
 
     @Override
-    public void writeStartObject(Object value) throws IOException {
+    public JsonGenerator writeStartObject(Object value) {
         super.writeStartObject(value);
         if (isState
                 && value instanceof Map<?, ?> map
@@ -27,10 +26,11 @@ final class OrderWriter extends JsonGeneratorDelegate {
                     (map instanceof MapWriter.SortedCopy ? Ordering.NONE : Ordering.of(map))
                             .mark());
         }
+        return this;
     }
 
     @Override
-    public void writeStartArray(Object value, int size) throws IOException {
+    public JsonGenerator writeStartArray(Object value, int size) {
         super.writeStartArray(value, size);
         if (value instanceof Set || value instanceof PriorityQueue) {
             Ordering ordering = Ordering.of((Collection<?>) value);
@@ -38,5 +38,6 @@ final class OrderWriter extends JsonGeneratorDelegate {
                 writeRaw(ordering.mark());
             }
         }
+        return this;
     }
 }

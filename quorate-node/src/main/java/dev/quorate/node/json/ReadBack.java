@@ -1,7 +1,5 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
@@ -19,6 +17,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.introspect.AnnotatedMember;
 
 /// Checks that a decoded value encodes to all that was stored (rule V2), and finds the stored
 /// fields that its classes do not have (rule V3).
@@ -181,7 +181,7 @@ public final class ReadBack {
                 (number != null && other != null)
                         ? number.compareTo(other) == 0
                         : stored.equals(now)
-                                || (stored.isNull() && now.isContainerNode() && now.isEmpty());
+                                || (stored.isNull() && now.isContainer() && now.isEmpty());
         return isSame ? null : unlessAllowed(path);
     }
 

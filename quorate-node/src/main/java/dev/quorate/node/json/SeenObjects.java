@@ -1,6 +1,5 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.databind.node.ContainerNode;
 import dev.quorate.service.SharedMutableObject;
 import java.lang.reflect.Array;
 import java.lang.reflect.Modifier;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ContainerNode;
 
 /// The objects that one walk of a [ValueCheck] has reached. Not thread-safe.
 final class SeenObjects {

@@ -1,9 +1,6 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import dev.quorate.mapping.BeanShapes;
 import dev.quorate.service.Since;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 
 /// Finds the version of a service that a value needs, from the [Since] annotations of the parts
 /// that it uses. Thread-safe.
@@ -75,8 +76,7 @@ final class SinceVersions {
     private Shape shapeOf(Class<?> type) {
         List<Member> members = new ArrayList<>();
         if (!type.getName().startsWith("java.") && !type.isArray()) {
-            BeanDescription bean =
-                    mapper.getSerializationConfig().introspect(mapper.constructType(type));
+            BeanDescription bean = new BeanShapes(mapper).written(mapper.constructType(type));
             for (BeanPropertyDefinition property : bean.findProperties()) {
                 AnnotatedMember accessor = property.getAccessor();
                 if (accessor != null) {

@@ -1,18 +1,6 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.BeanProperty;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
-import com.fasterxml.jackson.databind.ser.ContainerSerializer;
-import com.fasterxml.jackson.databind.ser.ContextualSerializer;
-import dev.quorate.mapping.jackson2.CompositeKeys;
-import java.io.IOException;
+import dev.quorate.mapping.CompositeKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -24,13 +12,22 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.jsontype.TypeSerializer;
+import tools.jackson.databind.ser.std.StdContainerSerializer;
 
 /// Writes sets and maps sorted, if the writer has a [Scope] as an attribute, so that equal values
 /// have equal bytes on every JVM (rule K3).
-final class SortingWriter extends ContainerSerializer<Object> implements ContextualSerializer {
+final class SortingWriter extends StdContainerSerializer<Object> {
     private static final long serialVersionUID = 1L;
 
-    private final transient JsonSerializer<Object> plain;
+    private final transient ValueSerializer<Object> plain;
 
     /// The narrowest scope in which this value is sorted even if it has an order; null for none.
     private final @Nullable Scope sortedFrom;
@@ -51,9 +48,9 @@ final class SortingWriter extends ContainerSerializer<Object> implements Context
     }
 
     @SuppressWarnings("unchecked") // it gets a collection or map like the one that it was made for
-    SortingWriter(JsonSerializer<?> plain, @Nullable Scope sortedFrom) {
+    SortingWriter(ValueSerializer<?> plain, @Nullable Scope sortedFrom) {
         super(Object.class);
-        this.plain = (JsonSerializer<Object>) plain;
+        this.plain = (ValueSerializer<Object>) plain;
         this.sortedFrom = sortedFrom;
     }
 
@@ -65,7 +62,7 @@ final class SortingWriter extends ContainerSerializer<Object> implements Context
                         || declaresOrder(type.getContentType()));
     }
 
-    private Object sorted(Object value, SerializerProvider provider) throws IOException {
+    private Object sorted(Object value, SerializationContext provider) {
         if (!(provider.getAttribute(Scope.class) instanceof Scope scope)) {
             return value;
         }
@@ -86,8 +83,7 @@ final class SortingWriter extends ContainerSerializer<Object> implements Context
     }
 
     /// In their natural order if they are plain values of one class, and else by their JSON.
-    private static List<Object> order(Collection<?> elements, SerializerProvider provider)
-            throws IOException {
+    private static List<Object> order(Collection<?> elements, SerializationContext provider) {
         List<Object> order = new SortedElements();
         order.addAll(elements);
         Object first = order.getFirst();
@@ -112,15 +108,13 @@ final class SortingWriter extends ContainerSerializer<Object> implements Context
     }
 
     @Override
-    public void serialize(Object value, JsonGenerator out, SerializerProvider provider)
-            throws IOException {
+    public void serialize(Object value, JsonGenerator out, SerializationContext provider) {
         plain.serialize(sorted(value, provider), out, provider);
     }
 
     @Override
     public void serializeWithType(
-            Object value, JsonGenerator out, SerializerProvider provider, TypeSerializer types)
-            throws IOException {
+            Object value, JsonGenerator out, SerializationContext provider, TypeSerializer types) {
         Object sorted = sorted(value, provider);
         // the JSON names its class
         plain.serializeWithType(
@@ -131,10 +125,9 @@ final class SortingWriter extends ContainerSerializer<Object> implements Context
     }
 
     @Override
-    public JsonSerializer<?> createContextual(
-            SerializerProvider provider, @Nullable BeanProperty property)
-            throws JsonMappingException {
-        JsonSerializer<?> own = provider.handlePrimaryContextualization(plain, property);
+    public ValueSerializer<?> createContextual(
+            SerializationContext provider, @Nullable BeanProperty property) {
+        ValueSerializer<?> own = provider.handlePrimaryContextualization(plain, property);
         if (property == null) {
             return new SortingWriter(own, Scope.ALL);
         }
@@ -142,20 +135,20 @@ final class SortingWriter extends ContainerSerializer<Object> implements Context
     }
 
     @Override
-    public boolean isEmpty(SerializerProvider provider, Object value) {
+    public boolean isEmpty(SerializationContext provider, Object value) {
         return plain.isEmpty(provider, value);
     }
 
     @Override
     public @Nullable JavaType getContentType() {
-        return plain instanceof ContainerSerializer<?> container
+        return plain instanceof StdContainerSerializer<?> container
                 ? container.getContentType()
                 : null;
     }
 
     @Override
-    public @Nullable JsonSerializer<?> getContentSerializer() {
-        return plain instanceof ContainerSerializer<?> container
+    public @Nullable ValueSerializer<?> getContentSerializer() {
+        return plain instanceof StdContainerSerializer<?> container
                 ? container.getContentSerializer()
                 : null;
     }
@@ -166,8 +159,8 @@ final class SortingWriter extends ContainerSerializer<Object> implements Context
     }
 
     @Override
-    protected ContainerSerializer<?> _withValueTypeSerializer(TypeSerializer types) {
-        return plain instanceof ContainerSerializer<?> container
+    protected StdContainerSerializer<?> _withValueTypeSerializer(TypeSerializer types) {
+        return plain instanceof StdContainerSerializer<?> container
                 ? new SortingWriter(container.withValueTypeSerializer(types), sortedFrom)
                 : this;
     }

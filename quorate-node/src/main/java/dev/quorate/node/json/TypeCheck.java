@@ -5,32 +5,12 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.DeserializationConfig;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
-import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
-import com.fasterxml.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
-import com.fasterxml.jackson.databind.introspect.AnnotatedField;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
-import com.fasterxml.jackson.databind.jsontype.NamedType;
-import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
-import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
-import com.fasterxml.jackson.databind.util.ClassUtil;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.quorate.mapping.CompositeKeys;
+import dev.quorate.mapping.JsonMapping;
 import dev.quorate.mapping.MappedClass;
+import dev.quorate.mapping.MappingRules;
 import dev.quorate.mapping.MappingRules.KeyForm;
-import dev.quorate.mapping.jackson2.CompositeKeys;
-import dev.quorate.mapping.jackson2.Jackson2Mapping;
 import dev.quorate.service.Since;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
@@ -46,6 +26,27 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedField;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.jsontype.NamedType;
+import tools.jackson.databind.ser.bean.BeanSerializerBase;
+import tools.jackson.databind.ser.impl.UnknownSerializer;
+import tools.jackson.databind.util.ClassUtil;
 
 /// Visits every type that a declared type contains, and names those whose values would not be
 /// decoded again. Parts with a reader of the application are not checked.
@@ -68,10 +69,8 @@ final class TypeCheck {
     private TypeCheck(ObjectMapper mapper, String name) {
         this.mapper = mapper;
         this.name = name;
-        config = mapper.getDeserializationConfig();
-        readers =
-                ((DefaultDeserializationContext) mapper.getDeserializationContext())
-                        .createDummyInstance(config);
+        config = mapper.deserializationConfig();
+        readers = mapper._deserializationContext();
     }
 
     /// Checks a type.
@@ -153,9 +152,10 @@ final class TypeCheck {
         if (raw.isPrimitive() || raw == Void.class || !seen.add(type)) {
             return;
         }
+        MappingRules.requireJackson3(raw);
         version = Math.max(version, SinceVersions.ofClass(raw));
         namesClasses |= raw == Class.class || raw == JavaType.class;
-        noteTypeId(config.introspectClassAnnotations(type).getClassInfo());
+        noteTypeId(readers.introspectClassAnnotations(type));
         try {
             if (raw.isEnum()) {
                 for (Object constant : raw.getEnumConstants()) {
@@ -166,12 +166,12 @@ final class TypeCheck {
             } else {
                 hasUntyped = true;
             }
-        } catch (JsonMappingException failure) {
+        } catch (DatabindException failure) {
             throw refusal(type, path, failure.getOriginalMessage());
         }
     }
 
-    private void visitParts(JavaType type, String path) throws JsonMappingException {
+    private void visitParts(JavaType type, String path) {
         if (type.isContainerType() || type.isReferenceType()) {
             if (type.isMapLikeType()) {
                 hasMaps = true;
@@ -182,22 +182,20 @@ final class TypeCheck {
                 throw refusal(type, path, "both levels are written as null; use one Optional");
             }
             visit(type.getContentType(), type.isReferenceType() ? path : path + "[]");
-        } else if (config.findTypeDeserializer(type) != null) {
+        } else if (readers.findTypeDeserializer(type) != null) {
             visitSubtypes(type, path);
             if (type.isAbstract()) {
                 return;
             }
         }
-        JsonSerializer<?> writer = mapper.getSerializerProviderInstance().findValueSerializer(type);
+        ValueSerializer<?> writer = mapper._serializationContext().findValueSerializer(type);
         if (writer instanceof BeanSerializerBase bean && !type.isAbstract()) {
             hashFields(type, bean);
             visitProperties(type, path);
         }
-        JsonDeserializer<?> reader = readers.findContextualValueDeserializer(type, null);
+        ValueDeserializer<?> reader = readers.findContextualValueDeserializer(type, null);
         hasUntyped |=
-                !reader.getClass()
-                        .getName()
-                        .matches("(com.fasterxml.jackson|dev.quorate.node.json)\\..*");
+                !reader.getClass().getName().matches("(tools.jackson|dev.quorate.node.json)\\..*");
         if (reader instanceof AbstractDeserializer) {
             throw refusal(type, path, "its subclasses are not known; make it sealed");
         }
@@ -228,9 +226,7 @@ final class TypeCheck {
                     retiredFields += former == null ? 0 : hash(former.value());
                 });
         var removed =
-                config.introspectClassAnnotations(type)
-                        .getClassAnnotations()
-                        .get(JsonIgnoreProperties.class);
+                readers.introspectClassAnnotations(type).getAnnotation(JsonIgnoreProperties.class);
         retiredFields += removed == null ? 0 : hash(removed.value());
     }
 
@@ -258,7 +254,7 @@ final class TypeCheck {
         namesClasses |= key.hasRawClass(Class.class);
         try {
             readers.findKeyDeserializer(key, null);
-        } catch (JsonMappingException _) {
+        } catch (DatabindException _) {
             throw refusal(
                     key,
                     path,
@@ -266,13 +262,13 @@ final class TypeCheck {
         }
         if (key.isJavaLangObject()
                 || key.isEnumType()
-                || CompositeKeys.formOf(key, config) == KeyForm.JSON) {
+                || CompositeKeys.formOf(key, mapper) == KeyForm.JSON) {
             visit(key, path);
         }
     }
 
     private void visitSubtypes(JavaType type, String path) {
-        AnnotatedClass base = config.introspectClassAnnotations(type).getClassInfo();
+        AnnotatedClass base = readers.introspectClassAnnotations(type);
         Map<String, Class<?>> byName = new HashMap<>();
         List<NamedType> subtypes =
                 new ArrayList<>(
@@ -308,11 +304,13 @@ final class TypeCheck {
                                 .anyMatch(
                                         method -> method.getName().matches("(get(?!Class$)|is).+"));
         Set<String> known = new HashSet<>();
-        BeanDescription bean = config.introspect(type);
+        BeanDescription bean = readers.introspectBeanDescription(type);
         for (BeanPropertyDefinition property : bean.findProperties()) {
             known.add(property.getInternalName());
             AnnotatedMember member = property.getPrimaryMember();
-            if (property.couldDeserialize() && property.couldSerialize() && member != null) {
+            if (member != null
+                    && property.couldSerialize()
+                    && (property.couldDeserialize() || isUnwrappedParameter(property, bean))) {
                 version =
                         Math.max(
                                 version,
@@ -329,7 +327,7 @@ final class TypeCheck {
                 }
             }
         }
-        MappedClass mapped = new Jackson2Mapping(mapper).describe(type.getRawClass());
+        MappedClass mapped = new JsonMapping(mapper).describe(type.getRawClass());
         for (AnnotatedField field : bean.getClassInfo().fields()) {
             JsonProperty declared = field.getAnnotation(JsonProperty.class);
             if (!field.isTransient()
@@ -354,6 +352,16 @@ final class TypeCheck {
                                 "the field is not saved; add @JsonProperty, or make it transient"));
             }
         }
+    }
+
+    /// Jackson describes such a parameter apart from its getter.
+    private static boolean isUnwrappedParameter(
+            BeanPropertyDefinition getter, BeanDescription bean) {
+        return bean.findProperties().stream()
+                .anyMatch(one ->
+                        one.hasConstructorParameter()
+                                && one.getConstructorParameter().hasAnnotation(JsonUnwrapped.class)
+                                && one.getInternalName().equals(getter.getInternalName()));
     }
 
     private IllegalArgumentException refusal(JavaType type, String path, String why) {

@@ -1,17 +1,10 @@
 package dev.quorate.node.json;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
-import dev.quorate.mapping.jackson2.BeanShapes;
-import dev.quorate.mapping.jackson2.ReportedFields;
+import dev.quorate.mapping.BeanShapes;
+import dev.quorate.mapping.ReportedFields;
 import dev.quorate.service.UnknownField;
 import dev.quorate.types.PrintableText;
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
 
 /// Handles a field that its class lacks. One that is empty, or that a getter of the class derives,
 /// is skipped. Any other one is refused by a strict codec, and otherwise logged once for its class.
@@ -40,10 +39,9 @@ final class UnknownFieldHandler extends DeserializationProblemHandler {
     public boolean handleUnknownProperty(
             DeserializationContext context,
             JsonParser in,
-            JsonDeserializer<?> reader,
+            ValueDeserializer<?> reader,
             Object bean,
-            String name)
-            throws IOException {
+            String name) {
         Class<?> type = ReportedFields.classOf(reader, bean, context);
         if (context.getAttribute(JsonCodec.SKIPS_UNKNOWN) != null
                 || logged.contains(type)
@@ -68,8 +66,7 @@ final class UnknownFieldHandler extends DeserializationProblemHandler {
     /// The names that this program itself may write for a class.
     private Predicate<String> namesOf(Class<?> raw) {
         JavaType type = shapes.mapper().constructType(raw);
-        var config = shapes.mapper().getSerializationConfig();
-        var bean = config.introspect(type);
+        var bean = shapes.written(type);
         var writer = shapes.writer(type);
         if (writer == null || bean.findAnyGetter() != null) {
             return _ -> true;
@@ -89,7 +86,7 @@ final class UnknownFieldHandler extends DeserializationProblemHandler {
             case NULL -> true;
             case BOOLEAN -> !value.booleanValue();
             case NUMBER -> value.doubleValue() == 0;
-            case STRING -> value.textValue().isEmpty();
+            case STRING -> value.stringValue().isEmpty();
             case ARRAY, OBJECT -> value.isEmpty();
             default -> false;
         };

@@ -1,12 +1,5 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.PropertyName;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
-import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,10 +10,17 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.ValueSerializerModifier;
 
 /// Leaves out added properties that have their default, which an older program would take for data.
 /// It skips empty ones itself, so those are left out only for digests.
-final class UnusedProperties extends BeanSerializerModifier {
+final class UnusedProperties extends ValueSerializerModifier {
     private static final long serialVersionUID = 1L;
 
     private final transient AbsentValues absent;
@@ -38,7 +38,9 @@ final class UnusedProperties extends BeanSerializerModifier {
 
     @Override
     public List<BeanPropertyWriter> changeProperties(
-            SerializationConfig config, BeanDescription bean, List<BeanPropertyWriter> all) {
+            SerializationConfig config,
+            BeanDescription.Supplier bean,
+            List<BeanPropertyWriter> all) {
         List<BeanPropertyWriter> changed = new ArrayList<>(all);
         changed.replaceAll(plain ->
                 plain.getClass() == BeanPropertyWriter.class && (omitsEmpty || isAdded(plain))
@@ -84,14 +86,14 @@ final class UnusedProperties extends BeanSerializerModifier {
         }
 
         @Override
-        public void serializeAsField(Object bean, JsonGenerator out, SerializerProvider provider)
-                throws Exception {
+        public void serializeAsProperty(
+                Object bean, JsonGenerator out, SerializationContext provider) throws Exception {
             boolean isOmitted =
                     (!isExact && isEmpty(get(bean)))
                             ? omitsEmpty
                             : isAdded(this) && absent.isUnused(bean, getMember());
             if (!isOmitted) {
-                super.serializeAsField(bean, out, provider);
+                super.serializeAsProperty(bean, out, provider);
             }
         }
     }

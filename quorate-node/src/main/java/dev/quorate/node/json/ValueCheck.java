@@ -3,18 +3,10 @@ package dev.quorate.node.json;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import com.fasterxml.jackson.databind.deser.impl.SetterlessProperty;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
-import com.fasterxml.jackson.databind.util.ClassUtil;
-import dev.quorate.mapping.jackson2.BeanShapes;
-import dev.quorate.mapping.jackson2.CompositeKeys;
+import dev.quorate.mapping.BeanShapes;
+import dev.quorate.mapping.CompositeKeys;
 import java.io.IOException;
+import java.lang.annotation.Annotation;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,6 +20,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.deser.impl.SetterlessProperty;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.util.ClassUtil;
 
 /// Refuses values that would be decoded to different ones, although [TypeCheck] accepts their type:
 /// an undeclared subclass, a list with two getters, and a getter that changes its field's value. A
@@ -53,7 +53,7 @@ final class ValueCheck {
             List<CheckedProperty> properties) {}
 
     /// Properties with these annotations are not written as their type suggests, and not checked.
-    private static final List<Class<?>> CUSTOM =
+    private static final List<Class<? extends Annotation>> CUSTOM =
             List.of(
                     JsonSerialize.class,
                     JsonDeserialize.class,
@@ -198,7 +198,7 @@ final class ValueCheck {
         return mapper.readerFor(type).withAttribute(CompositeKeys.MAPPER, mapper).readValue(json);
     }
 
-    private CheckedBean beanOf(JavaType type) throws JsonMappingException {
+    private CheckedBean beanOf(JavaType type) {
         CheckedBean bean = beans.get(type);
         if (bean == null) {
             bean = inspect(type);
@@ -207,22 +207,22 @@ final class ValueCheck {
         return bean;
     }
 
-    private CheckedBean inspect(JavaType type) throws JsonMappingException {
+    private CheckedBean inspect(JavaType type) {
         BeanShapes shapes = new BeanShapes(mapper);
         var reader = shapes.reader(type);
         var writer = shapes.writer(type);
-        boolean isTagged = mapper.getDeserializationConfig().findTypeDeserializer(type) != null;
+        boolean isTagged = mapper._deserializationContext().findTypeDeserializer(type) != null;
         // for an abstract type, the application has chosen the class that is read
         if (reader == null || writer == null || type.isAbstract()) {
             return new CheckedBean(false, isTagged, false, false, List.of());
         }
         Set<String> written = new HashSet<>();
         writer.properties().forEachRemaining(property -> written.add(property.getName()));
-        var description = mapper.getSerializationConfig().introspect(type);
+        var description = shapes.written(type);
         List<CheckedProperty> properties = new ArrayList<>();
         for (BeanPropertyDefinition property : description.findProperties()) {
             AnnotatedMember getter = property.getAccessor();
-            var setter = reader.findProperty(property.getName());
+            var setter = reader.findProperty(property.getFullName());
             if (getter == null
                     || setter == null
                     || (!hasBeans && isScalar(getter.getType()))

@@ -1,51 +1,51 @@
 package dev.quorate.node.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonStreamContext;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.POJONode;
-import com.fasterxml.jackson.databind.util.RawValue;
+import dev.quorate.mapping.JsonMapping;
 import dev.quorate.types.Bytes;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonGeneratorDelegate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.POJONode;
+import tools.jackson.databind.util.RawValue;
 
 /// The JSON of a value, and the Java objects from which its objects and arrays were written.
 ///
 /// @param owners by JSON pointer; a serializer of the application may name none
 record WrittenJson(JsonNode tree, Map<String, Object> owners) {
     private static final ObjectMapper TREES =
-            new ObjectMapper(
-                    JsonFactory.builder()
-                            .streamReadConstraints(
-                                    StreamReadConstraints.builder()
-                                            .maxStringLength(Integer.MAX_VALUE)
-                                            .maxNameLength(Integer.MAX_VALUE)
-                                            .maxNumberLength(Integer.MAX_VALUE)
-                                            .build())
-                            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-                            .build());
+            JsonMapper.builder(
+                            JsonMapping.factory(
+                                            StreamReadConstraints.builder()
+                                                    .maxStringLength(Integer.MAX_VALUE)
+                                                    .maxNameLength(Integer.MAX_VALUE)
+                                                    .maxNumberLength(Integer.MAX_VALUE))
+                                    .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+                                    .build())
+                    .configureForJackson2()
+                    .build();
 
     static WrittenJson of(ObjectWriter writer, @Nullable Object value) {
         Map<String, Object> owners = new LinkedHashMap<>();
         StringWriter text = new StringWriter();
         try (JsonGenerator out = new OwnerRecorder(writer.createGenerator(text), owners)) {
             writer.writeValue(out, value);
-        } catch (IOException failure) {
+        } catch (JacksonException failure) {
             throw new IllegalArgumentException(
                     "cannot be written as JSON: " + JsonCodec.cause(failure), failure);
         }
@@ -58,16 +58,16 @@ record WrittenJson(JsonNode tree, Map<String, Object> owners) {
     static JsonNode parse(String json) {
         try (JsonParser in = TREES.createParser(json)) {
             return read(in, in.nextToken());
-        } catch (IOException failure) {
+        } catch (JacksonException failure) {
             throw new IllegalArgumentException(
                     "cannot be read as JSON: " + JsonCodec.cause(failure), failure);
         }
     }
 
-    private static JsonNode read(JsonParser in, JsonToken first) throws IOException {
+    private static JsonNode read(JsonParser in, JsonToken first) {
         if (first == JsonToken.START_OBJECT) {
             ObjectNode object = TREES.createObjectNode();
-            for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+            for (String name = in.nextName(); name != null; name = in.nextName()) {
                 object.set(name, read(in, in.nextToken()));
             }
             return object;
@@ -82,7 +82,7 @@ record WrittenJson(JsonNode tree, Map<String, Object> owners) {
             return array;
         }
         return first.isNumeric()
-                ? TREES.getNodeFactory().rawValueNode(new RawValue(in.getText()))
+                ? TREES.getNodeFactory().rawValueNode(new RawValue(in.getString()))
                 : TREES.readTree(in);
     }
 
@@ -94,11 +94,7 @@ record WrittenJson(JsonNode tree, Map<String, Object> owners) {
     }
 
     static Bytes encode(JsonNode tree) {
-        try {
-            return Bytes.wrap(TREES.writeValueAsBytes(tree));
-        } catch (JsonProcessingException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        return Bytes.wrap(TREES.writeValueAsBytes(tree));
     }
 
     /// The pointer to a field of an object.
@@ -115,21 +111,21 @@ record WrittenJson(JsonNode tree, Map<String, Object> owners) {
         }
 
         @Override
-        public void writeEndObject() throws IOException {
+        public JsonGenerator writeEndObject() {
             recordOwner();
-            super.writeEndObject();
+            return super.writeEndObject();
         }
 
         @Override
-        public void writeEndArray() throws IOException {
+        public JsonGenerator writeEndArray() {
             recordOwner();
-            super.writeEndArray();
+            return super.writeEndArray();
         }
 
         private void recordOwner() {
-            JsonStreamContext ended = getOutputContext();
-            if (ended.getCurrentValue() != null) {
-                owners.put(ended.getParent().pathAsPointer().toString(), ended.getCurrentValue());
+            TokenStreamContext ended = streamWriteContext();
+            if (ended.currentValue() != null) {
+                owners.put(ended.getParent().pathAsPointer().toString(), ended.currentValue());
             }
         }
     }

@@ -1,7 +1,6 @@
 package dev.quorate.node.memory;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.quorate.types.Bytes;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.util.ClassUtil;
 
 /// Estimates the heap that a state occupies once it is loaded, from typical sizes with compressed
 /// references. A shared text counts at each use, because a load makes copies of it.

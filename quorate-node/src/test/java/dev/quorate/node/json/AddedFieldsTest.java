@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.quorate.node.Json;
 import dev.quorate.service.Codec;
 import dev.quorate.service.Since;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 /// When an added field counts as used, and what older programs and digests see of it.
 @SuppressWarnings({"NullAway", "NullOptional"}) // older data lacks the added fields
@@ -45,7 +45,7 @@ class AddedFieldsTest {
 
     private static <T> Codec<T> of(JsonFormats.Use use, Class<T> type) {
         return new JsonFormats(List.of())
-                .codec(use, TypeFactory.defaultInstance().constructType(type), "a test");
+                .codec(use, JsonMapper.shared().constructType(type), "a test");
     }
 
     @Test

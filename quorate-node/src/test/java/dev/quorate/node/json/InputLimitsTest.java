@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.wire.EntityRequest;
@@ -30,6 +28,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Requests are refused unless they fit their types and are cheap; stored data is read as before.
 class InputLimitsTest {
@@ -77,8 +77,7 @@ class InputLimitsTest {
                             new JsonFormats(List.of())
                                     .<Input>codec(
                                             use,
-                                            TypeFactory.defaultInstance()
-                                                    .constructType(Input.class),
+                                            JsonMapper.shared().constructType(Input.class),
                                             "input"))
                     .toList();
 

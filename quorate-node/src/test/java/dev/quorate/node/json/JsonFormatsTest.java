@@ -6,13 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.type.TypeFactory;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import dev.quorate.mapping.jackson2.SealedTypes;
+import dev.quorate.mapping.JsonMapping;
 import dev.quorate.node.Json;
 import dev.quorate.service.Codec;
 import dev.quorate.service.Since;
@@ -44,6 +38,10 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /// What is saved loads back equal, also between releases; what would not is refused by name.
 class JsonFormatsTest {
@@ -51,20 +49,16 @@ class JsonFormatsTest {
 
     /// The mapper of release 24ff7e1, with the modules that it finds under Spring Boot.
     private static final ObjectMapper RELEASED =
-            new ObjectMapper()
-                    .setAnnotationIntrospector(new SealedTypes())
-                    .registerModules(new JavaTimeModule(), new Jdk8Module())
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
+            JsonMapping.builder(StreamReadConstraints.builder(), List.of(), /* isExact= */ false)
+                    .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+                    .build();
 
     private static final ZonedDateTime PARIS =
             ZonedDateTime.parse("2020-10-25T02:30+01:00[Europe/Paris]");
 
     private static <T> Codec<T> state(Class<T> type) {
         return FORMATS.codec(
-                JsonFormats.Use.STATE,
-                TypeFactory.defaultInstance().constructType(type),
-                "the state");
+                JsonFormats.Use.STATE, JsonMapper.shared().constructType(type), "the state");
     }
 
     private static <T> T reloaded(Class<T> type, T value) {

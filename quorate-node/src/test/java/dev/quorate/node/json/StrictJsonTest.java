@@ -7,7 +7,6 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.quorate.node.Json;
 import dev.quorate.service.Codec;
 import dev.quorate.service.UnknownField;
@@ -16,15 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 /// No value changes, and no field is dropped, without an error.
 class StrictJsonTest {
     private static <T> Codec<T> state(Class<T> type) {
         return new JsonFormats(List.of())
-                .codec(
-                        JsonFormats.Use.STATE,
-                        TypeFactory.defaultInstance().constructType(type),
-                        "the state");
+                .codec(JsonFormats.Use.STATE, JsonMapper.shared().constructType(type), "the state");
     }
 
     static class TwoGetters {
@@ -69,8 +66,9 @@ class StrictJsonTest {
     @Test
     void aValueThatWouldLoadDifferentlyIsRefused() {
         assertRefused(TwoGetters.class, new TwoGetters(), "TwoGetters.pending");
-        assertRefused(
-                RecordWithAlias.class, new RecordWithAlias(List.of(1L)), "RecordWithAlias.pending");
+        Codec<RecordWithAlias> aliased = state(RecordWithAlias.class).strict();
+        RecordWithAlias ids = new RecordWithAlias(List.of(1L));
+        assertThat(aliased.decode(aliased.encode(ids))).isEqualTo(ids);
         assertRefused(Account.class, new Savings(), "Savings would load as");
         assertRefused(
                 Bank.class,

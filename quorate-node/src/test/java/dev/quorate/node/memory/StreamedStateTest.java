@@ -2,7 +2,6 @@ package dev.quorate.node.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.quorate.node.json.JsonFormats;
 import dev.quorate.service.Codec;
 import dev.quorate.service.Spool;
@@ -20,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /// States pass through a spool piece by piece, and their heap is estimated.
 class StreamedStateTest {
@@ -39,7 +39,7 @@ class StreamedStateTest {
                 new JsonFormats(List.of())
                         .codec(
                                 JsonFormats.Use.STATE,
-                                TypeFactory.defaultInstance().constructType(Store.class),
+                                JsonMapper.shared().constructType(Store.class),
                                 "a test");
         Store store = new Store(new ArrayList<>());
         for (int i = 0; i < 20_000; i++) {

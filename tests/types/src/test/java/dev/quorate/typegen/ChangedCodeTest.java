@@ -2,8 +2,6 @@ package dev.quorate.typegen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.Module;
-import com.fasterxml.jackson.module.kotlin.KotlinModule;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityException;
@@ -27,6 +25,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JacksonModule;
+import tools.jackson.module.kotlin.KotlinModule;
 
 /// Changes of constructors, accessors, defaults, `equals` and `compareTo`, on stored values. A case
 /// in the resources begins with `# name: starts` or `# name: refused`. In its source, `«a¦b»` is
@@ -122,6 +122,8 @@ class ChangedCodeTest {
                 "value",
                 (Class<Object>) type,
                 initial,
-                isKotlin ? new Module[] {new KotlinModule.Builder().build()} : new Module[0]);
+                isKotlin
+                        ? new JacksonModule[] {new KotlinModule.Builder().build()}
+                        : new JacksonModule[0]);
     }
 }

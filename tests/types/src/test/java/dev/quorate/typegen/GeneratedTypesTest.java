@@ -2,10 +2,8 @@ package dev.quorate.typegen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.Module;
-import com.fasterxml.jackson.module.kotlin.KotlinModule;
 import dev.quorate.client.CallRejectedException;
-import dev.quorate.client.ClientCodecs;
+import dev.quorate.client.MessageCodec;
 import dev.quorate.client.QuorateClient;
 import dev.quorate.entities.Entities;
 import dev.quorate.entities.EntityTester;
@@ -36,9 +34,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JacksonModule;
+import tools.jackson.module.kotlin.KotlinModule;
 
 /// Generates the types of applications, and checks that their values return as they were written:
-/// through a node and both clients, and after a change of the program. `-Dtest.seed` and
+/// through a node and a client, and after a change of the program. `-Dtest.seed` and
 /// `-Dtypes.count` choose other programs.
 class GeneratedTypesTest {
     private static final long TEST_SEED = Long.getLong("test.seed", 1);
@@ -143,6 +143,12 @@ class GeneratedTypesTest {
         }
     }
 
+    private static JacksonModule[] modulesOf(Pair pair) {
+        return pair.first().isKotlin
+                ? new JacksonModule[] {new KotlinModule.Builder().build()}
+                : new JacksonModule[0];
+    }
+
     private static RandomValues valuesOf(Pair pair, int number) {
         return new RandomValues(pair.seed() * 31 + number, !pair.first().isKotlin);
     }
@@ -153,14 +159,14 @@ class GeneratedTypesTest {
             throws ReflectiveOperationException {
         Class value = classes.loadClass(pair.name() + suffix + ".Value");
         Field content = Fields.of(classes.loadClass(pair.name() + suffix + ".Put")).getFirst();
-        Module[] modules =
-                pair.first().isKotlin
-                        ? new Module[] {new KotlinModule.Builder().build()}
-                        : new Module[0];
+
         for (int number = 0; number < VALUES; number++) {
             try {
                 return Entity.<Object>of(
-                                pair.name(), value, valuesOf(pair, number).of(value), modules)
+                                pair.name(),
+                                value,
+                                valuesOf(pair, number).of(value),
+                                modulesOf(pair))
                         .onWrite(
                                 (Class) content.getDeclaringClass(),
                                 (entity, put) ->
@@ -201,19 +207,17 @@ class GeneratedTypesTest {
                                 .setting("redis.listen", "127.0.0.1:0")
                                 .start();
                 QuorateListener listener = QuorateListener.start(node);
-                QuorateClient jackson2 = clientOf(listener, 2);
-                QuorateClient jackson3 = clientOf(listener, 3)) {
+                QuorateClient client = clientOf(listener, accepted.keySet().iterator().next())) {
             for (Map.Entry<Pair, Entity<?>> one : accepted.entrySet()) {
                 Pair pair = one.getKey();
                 for (int number = 0; number < VALUES; number++) {
                     Object value =
                             valuesOf(pair, number).of(classes.loadClass(pair.name() + ".Value"));
                     Map<String, Recipient> callers = new LinkedHashMap<>();
-                    for (String writer : List.of("the node", "Jackson 2", "Jackson 3")) {
+                    for (String writer : List.of("the node", "the client")) {
                         String key = writer + number;
                         callers.put("the node", node.entity(one.getValue(), key));
-                        callers.put("Jackson 2", jackson2.entity(pair.name(), key));
-                        callers.put("Jackson 3", jackson3.entity(pair.name(), key));
+                        callers.put("the client", client.entity(pair.name(), key));
                         writeAndRead(pair, value, writer, callers, classes);
                     }
                 }
@@ -221,9 +225,9 @@ class GeneratedTypesTest {
         }
     }
 
-    private static QuorateClient clientOf(QuorateListener listener, int jackson) {
+    private static QuorateClient clientOf(QuorateListener listener, Pair pair) {
         return QuorateClient.builder("127.0.0.1:" + listener.address().getPort())
-                .codec(ClientCodecs.of(jackson))
+                .codec(MessageCodec.json(modulesOf(pair)))
                 .deadline(Duration.ofMinutes(1))
                 .build();
     }
@@ -276,11 +280,7 @@ class GeneratedTypesTest {
             }
             return true;
         } catch (EntityException | IllegalArgumentException | CallRejectedException refusal) {
-            boolean isUnseen =
-                    name.equals("Jackson 3")
-                            && pair.first().needsJackson2
-                            && refusal instanceof IllegalArgumentException;
-            refused(pair, mayRefuse || isUnseen, name, refusal);
+            refused(pair, mayRefuse, name, refusal);
         } catch (UnreadableReplyException late) {
             fault(pair, name + " cannot read its reply: " + late.getCause());
         }

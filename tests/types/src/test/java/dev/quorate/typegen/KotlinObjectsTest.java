@@ -2,8 +2,7 @@ package dev.quorate.typegen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.module.kotlin.KotlinModule;
-import dev.quorate.client.ClientCodecs;
+import dev.quorate.client.MessageCodec;
 import dev.quorate.entity.Entity;
 import dev.quorate.types.Bytes;
 import java.net.URLClassLoader;
@@ -13,6 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.module.kotlin.KotlinModule;
 
 /// A Kotlin `object` has no `equals`, so it must return as its one instance.
 @Tag("full")
@@ -51,8 +51,8 @@ class KotlinObjectsTest {
             assertThat(older).isNotEqualTo(text);
 
             assertThat(stored.<Object>decode(Bytes.utf8(older))).isEqualTo(value);
-            assertThat(ClientCodecs.of(2).decode(older, type)).isEqualTo(value);
-            assertThat(ClientCodecs.of(3).decode(older, type)).isEqualTo(value);
+            assertThat(MessageCodec.json(new KotlinModule.Builder().build()).decode(older, type))
+                    .isEqualTo(value);
             assertThat(stored.encodeVerified(value)).isEqualTo(json);
             assertThat(stored.inLog().<Object>decode(json))
                     .as("before version 7")

@@ -63,9 +63,6 @@ final class Program {
     /// Whether it has a part that JSON cannot keep, so that a refusal is right.
     boolean isLossy;
 
-    /// Whether it has an annotation that only Jackson 2 sees.
-    boolean needsJackson2;
-
     Program(boolean isKotlin) {
         this.isKotlin = isKotlin;
     }

@@ -112,7 +112,7 @@ final class ProgramGenerator {
 
     private Declaration object(String name, int depth) {
         Declaration type = program.add(name, anyStyle());
-        program.needsJackson2 |= type.style == Style.LOMBOK_BUILDER;
+
         List<String> names = new ArrayList<>(NAMES);
         Collections.shuffle(names, random);
         for (String field : names.subList(0, 2 + random.nextInt(3))) {
@@ -125,7 +125,7 @@ final class ProgramGenerator {
                                 .formatted(
                                         pick(List.of("Snake", "Kebab")),
                                         program.isKotlin ? "::" : ".");
-                program.needsJackson2 = true;
+
                 program.isLossy |= type.style == Style.LOMBOK_BUILDER;
             }
             case 2 -> type.annotations = "@JsonInclude(JsonInclude.Include.NON_NULL)";

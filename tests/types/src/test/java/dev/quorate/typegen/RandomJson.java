@@ -1,15 +1,15 @@
 package dev.quorate.typegen;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.node.json.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Guesses the JSON of a type from its shape. Most guesses can be decoded.
 final class RandomJson {
@@ -43,12 +43,12 @@ final class RandomJson {
     private JsonNode content(Shape shape) {
         String kind = shape.kind().replaceFirst(",.*", "");
         return switch (kind) {
-            case "String" -> NODES.textNode(pick(TEXTS));
+            case "String" -> NODES.stringNode(pick(TEXTS));
             case "int", "Integer" -> NODES.numberNode(pick(NUMBERS) % 10_000);
             case "long", "Long" -> NODES.numberNode(pick(NUMBERS));
             case "double", "BigDecimal" -> NODES.numberNode(pick(NUMBERS) / 2.0);
             case "boolean" -> NODES.booleanNode(random.nextBoolean());
-            case "an enum" -> NODES.textNode(pick(List.copyOf(shape.parts().keySet())));
+            case "an enum" -> NODES.stringNode(pick(List.copyOf(shape.parts().keySet())));
             case "a list", "a set" -> {
                 ArrayNode elements = NODES.arrayNode();
                 IntStream.range(0, random.nextInt(isNarrow ? 3 : 5))
@@ -60,9 +60,7 @@ final class RandomJson {
                 for (int left = random.nextInt(5); left > 0; left--) {
                     JsonNode key = of(part(shape, "[key]"));
                     entries.set(
-                            key.isObject() && random.nextInt(4) > 0
-                                    ? key.toString()
-                                    : key.asText(pick(TEXTS)).isEmpty() ? "a-b" : key.asText(),
+                            key.isObject() && random.nextInt(4) > 0 ? key.toString() : textOf(key),
                             of(part(shape, "[]")));
                 }
                 yield entries;
@@ -74,9 +72,14 @@ final class RandomJson {
             }
             default ->
                     random.nextBoolean()
-                            ? NODES.textNode(pick(TEXTS))
+                            ? NODES.stringNode(pick(TEXTS))
                             : NODES.numberNode(pick(NUMBERS));
         };
+    }
+
+    private String textOf(JsonNode key) {
+        String text = key.isContainer() ? "" : key.asString();
+        return key.isNull() ? pick(TEXTS) : text.isEmpty() ? "a-b" : text;
     }
 
     private ObjectNode fields(Shape shape) {

@@ -2,8 +2,6 @@ package dev.quorate.typegen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.Module;
-import com.fasterxml.jackson.module.kotlin.KotlinModule;
 import dev.quorate.node.json.JsonFormats;
 import dev.quorate.node.json.JsonFormats.Use;
 import dev.quorate.service.Codec;
@@ -21,6 +19,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JacksonModule;
+import tools.jackson.module.kotlin.KotlinModule;
 
 /// Every codec writes, digests and reads generated and [UnusualTypes] as 0.4.0 did, with Jackson 2.
 ///
@@ -78,7 +78,7 @@ class RecordedJsonTest {
     @Test
     @Tag("full")
     void generatedKotlin() throws Exception {
-        List<Module> modules = List.of(new KotlinModule.Builder().build());
+        List<JacksonModule> modules = List.of(new KotlinModule.Builder().build());
         generate(
                 new JsonFormats(modules),
                 /* isKotlin= */ true,

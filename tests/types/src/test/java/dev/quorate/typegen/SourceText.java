@@ -14,8 +14,8 @@ final class SourceText {
     private static final List<String> PACKAGES =
             List.of(
                     "com.fasterxml.jackson.annotation",
-                    "com.fasterxml.jackson.databind",
-                    "com.fasterxml.jackson.databind.annotation",
+                    "tools.jackson.databind",
+                    "tools.jackson.databind.annotation",
                     "dev.quorate.message",
                     "java.math",
                     "java.net",

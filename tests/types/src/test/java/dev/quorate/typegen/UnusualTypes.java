@@ -22,8 +22,6 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.JsonView;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.quorate.service.Since;
 import java.io.File;
 import java.math.BigDecimal;
@@ -82,6 +80,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /// What the generator does not compose, and where the defaults of Jackson 2 and 3 differ.
 @SuppressWarnings("all") // applications have such classes
@@ -206,6 +206,12 @@ final class UnusualTypes {
     @JsonPropertyOrder(alphabetic = true)
     record Alphabetic(int z, int b, int m) {}
 
+    record Listing(String text) {
+        public List<String> getWords() {
+            return new ArrayList<>(List.of(text));
+        }
+    }
+
     record Renamed(@JsonProperty("z") int a, int b, @JsonProperty("c") int y) {}
 
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
@@ -254,6 +260,13 @@ final class UnusualTypes {
             }
         }
     }
+
+    record Positions(
+            @JsonFormat(shape = JsonFormat.Shape.NUMBER) Stage one,
+            @JsonFormat(shape = JsonFormat.Shape.NUMBER) List<Stage> all,
+            Object untyped,
+            List<?> more,
+            Map<String, ?> byName) {}
 
     record Signs(Sign sign, Map<Sign, Integer> counts) {}
 
@@ -676,6 +689,14 @@ final class UnusualTypes {
                 new Added(1, 0, Optional.empty(), null),
                 new Added(1, 2, Optional.of("a"), List.of()),
                 new Signs(Sign.PLUS, Map.of(Sign.PLUS, 1)),
+                new Positions(
+                        Stage.PAID,
+                        List.of(Stage.PAID),
+                        Stage.PAID,
+                        List.of(Stage.PAID),
+                        Map.of("a", Stage.PAID)),
+                Stage.PAID,
+                new Listing("a"),
                 new Retired(1),
                 new Unwrapped(1, new Single("a")),
                 new Viewed(1, 2),

@@ -1,6 +1,5 @@
-package dev.quorate.client;
+package dev.quorate.mapping;
 
-import dev.quorate.mapping.MappingRules;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,7 @@ import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.util.ClassUtil;
 
 /// Reads a Kotlin `object` as its one instance; see [MappingRules#singletonField].
-final class Jackson3Singletons extends ValueDeserializerModifier {
+final class Singletons extends ValueDeserializerModifier {
     private static final long serialVersionUID = 1L;
 
     @Override

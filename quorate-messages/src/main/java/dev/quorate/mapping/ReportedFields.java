@@ -1,18 +1,18 @@
-package dev.quorate.mapping.jackson2;
+package dev.quorate.mapping;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.MapperConfig;
-import com.fasterxml.jackson.databind.deser.BuilderBasedDeserializer;
-import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.AnnotationIntrospectorPair;
-import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
-import dev.quorate.mapping.RenamedFields;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
+import tools.jackson.databind.deser.bean.BuilderBasedDeserializer;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
+import tools.jackson.databind.introspect.NopAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Passes the fields that a class lacks to the [RenamedFields] in the context's attributes.
 ///
@@ -21,11 +21,10 @@ public final class ReportedFields extends DeserializationProblemHandler {
     private ReportedFields() {}
 
     /// Adds the handler, which also sees the fields of classes that ignore unknown ones.
-    public static ObjectMapper in(ObjectMapper mapper) {
-        var usual = mapper.getDeserializationConfig().getAnnotationIntrospector();
+    public static JsonMapper.Builder in(JsonMapper.Builder mapper) {
+        AnnotationIntrospector usual = mapper.annotationIntrospector();
         return mapper.addHandler(new ReportedFields())
-                .setAnnotationIntrospectors(
-                        mapper.getSerializationConfig().getAnnotationIntrospector(),
+                .annotationIntrospector(
                         new AnnotationIntrospectorPair(usual, NopAnnotationIntrospector.instance) {
                             private static final long serialVersionUID = 1L;
 
@@ -43,7 +42,7 @@ public final class ReportedFields extends DeserializationProblemHandler {
     public boolean handleUnknownProperty(
             DeserializationContext context,
             JsonParser in,
-            JsonDeserializer<?> reader,
+            ValueDeserializer<?> reader,
             Object bean,
             String name) {
         if (context.getAttribute(RenamedFields.class) instanceof RenamedFields fields) {
@@ -54,13 +53,15 @@ public final class ReportedFields extends DeserializationProblemHandler {
 
     /// The class whose JSON has the field; for a builder, the one that it builds.
     public static Class<?> classOf(
-            JsonDeserializer<?> reader, Object bean, DeserializationContext context) {
+            ValueDeserializer<?> reader, Object bean, DeserializationContext context) {
         Class<?> type = bean instanceof Class<?> named ? named : bean.getClass();
         if (!(reader instanceof BuilderBasedDeserializer)) {
             return type;
         }
-        var builder = context.getConfig().introspect(context.constructType(type));
-        var names = builder.findPOJOBuilderConfig();
+        var builder = context.introspectBeanDescription(context.constructType(type));
+        var names =
+                context.getAnnotationIntrospector()
+                        .findPOJOBuilderConfig(context.getConfig(), builder.getClassInfo());
         var build = builder.findMethod(names == null ? "build" : names.buildMethodName, null);
         return build == null ? type : build.getRawReturnType();
     }

@@ -1,10 +1,7 @@
-package dev.quorate.client;
+package dev.quorate.mapping;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import dev.quorate.mapping.MappingRules;
 import dev.quorate.mapping.MappingRules.KeyForm;
-import dev.quorate.mapping.TypeGraph;
-import dev.quorate.mapping.ValueComparison;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -22,18 +19,30 @@ import tools.jackson.databind.deser.jdk.JDKKeyDeserializers;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.Serializers;
 
-/// Writes and reads the keys of maps with Jackson 3; see [MappingRules#keyForm].
-final class Jackson3Keys extends SimpleModule {
+/// Writes and reads the keys of maps that are records, sealed interfaces, lists or other classes of
+/// the application; see [MappingRules#keyForm].
+///
+/// @hidden
+public final class CompositeKeys extends SimpleModule {
+    /// Attribute of the context with the mapper for keys.
+    public static final String MAPPER = "keys";
+
     private static final long serialVersionUID = 1L;
 
-    private final transient Jackson3Mapper owner;
+    /// If false, the result of `toString` is used even if it is read as another key.
+    private final boolean isExact;
 
-    Jackson3Keys(Jackson3Mapper owner) {
+    private final ObjectMapper plain;
+
+    /// @param plain the same mapper without this module
+    CompositeKeys(ObjectMapper plain, boolean isExact) {
         super("quorate-keys");
-        this.owner = owner;
+        this.plain = plain;
+        this.isExact = isExact;
     }
 
-    private KeyForm formOf(JavaType type) {
+    /// How keys of a type are written.
+    public static KeyForm formOf(JavaType type, ObjectMapper mapper) {
         Class<?> raw = type.getRawClass();
         if (TypeGraph.isOfJdk(raw)
                 || type.isEnumType()
@@ -41,32 +50,38 @@ final class Jackson3Keys extends SimpleModule {
                 || type.isCollectionLikeType()) {
             return MappingRules.keyForm(type.isEnumType() ? Enum.class : raw, false, false);
         }
-        if (TypeGraph.mentions(raw, "com/fasterxml/jackson/databind/annotation/JsonDeserialize;")
-                && raw.isAnnotationPresent(JsonDeserialize.class)) {
+        if (raw.isAnnotationPresent(JsonDeserialize.class)) {
             return KeyForm.STANDARD;
         }
-        BeanDescription bean =
-                owner.mapper()._serializationContext().introspectBeanDescription(type);
+        BeanDescription bean = new BeanShapes(mapper).read(type);
         return MappingRules.keyForm(
                 raw,
                 bean.findJsonValueAccessor() != null || bean.findJsonKeyAccessor() != null,
-                textReader(type) != null);
+                textReader(type, mapper) != null);
     }
 
-    private @Nullable KeyDeserializer textReader(JavaType type) {
+    private static @Nullable KeyDeserializer textReader(JavaType type, ObjectMapper mapper) {
         try {
             return JDKKeyDeserializers.findStringBasedKeyDeserializer(
-                    owner.mapper()._deserializationContext(), type);
-        } catch (JacksonException | IllegalArgumentException none) {
+                    mapper._deserializationContext(), type);
+        } catch (JacksonException | IllegalArgumentException _) {
             return null;
         }
     }
 
+    private KeyForm usedForm(JavaType type) {
+        KeyForm form = formOf(type, plain);
+        return form == KeyForm.TEXT_OR_JSON && !isExact ? KeyForm.STANDARD : form;
+    }
+
     @Override
     public void setupModule(SetupContext context) {
-        context.addKeyDeserializers((type, config, bean) -> {
-            KeyForm form = formOf(type);
-            return form == KeyForm.STANDARD ? null : reader(type, form, textReader(type));
+        JsonMapping classes = new JsonMapping(plain);
+        context.addKeyDeserializers((type, _, _) -> {
+            KeyForm form = usedForm(type);
+            return form == KeyForm.STANDARD
+                    ? null
+                    : reader(type, form, textReader(type, plain), classes);
         });
         context.addKeySerializers(
                 new Serializers.Base() {
@@ -76,25 +91,29 @@ final class Jackson3Keys extends SimpleModule {
                             JavaType type,
                             BeanDescription.Supplier bean,
                             JsonFormat.Value format) {
-                        KeyForm form = formOf(type);
-                        return form == KeyForm.STANDARD ? null : writer(type, form);
+                        KeyForm form = usedForm(type);
+                        return form == KeyForm.STANDARD
+                                ? null
+                                : writer(type, form, new ValueComparison(classes));
                     }
                 });
     }
 
-    private ValueSerializer<Object> writer(JavaType type, KeyForm form) {
-        ObjectMapper mapper = owner.mapper();
-        ValueComparison comparison = new ValueComparison(owner);
+    private static ValueSerializer<Object> writer(
+            JavaType type, KeyForm form, ValueComparison comparison) {
         return new ValueSerializer<>() {
             @Override
-            public void serialize(Object key, JsonGenerator out, SerializationContext context) {
+            public void serialize(Object key, JsonGenerator out, SerializationContext provider) {
+                ObjectMapper mapper = (ObjectMapper) provider.getAttribute(MAPPER);
                 out.writeName(
-                        form == KeyForm.TEXT_OR_JSON && isReadBack(key)
+                        form == KeyForm.TEXT_OR_JSON && isReadBack(key, mapper)
                                 ? key.toString()
-                                : mapper.writerFor(type).writeValueAsString(key));
+                                : mapper.writerFor(type)
+                                        .withAttribute(MAPPER, mapper)
+                                        .writeValueAsString(key));
             }
 
-            private boolean isReadBack(Object key) {
+            private boolean isReadBack(Object key, ObjectMapper mapper) {
                 try {
                     Map<?, ?> read =
                             mapper.readerFor(
@@ -103,28 +122,32 @@ final class Jackson3Keys extends SimpleModule {
                                                             Map.class,
                                                             type,
                                                             mapper.constructType(Integer.class)))
+                                    .withAttribute(MAPPER, mapper)
                                     .readValue(mapper.createObjectNode().put(key.toString(), 0));
                     return comparison.compare(
                                     key,
                                     read.keySet().iterator().next(),
                                     /* allowsUntyped= */ false)
                             == null;
-                } catch (RuntimeException notItsText) {
+                } catch (RuntimeException _) {
                     return false;
                 }
             }
         };
     }
 
-    private KeyDeserializer reader(JavaType type, KeyForm form, @Nullable KeyDeserializer text) {
+    private static KeyDeserializer reader(
+            JavaType type, KeyForm form, @Nullable KeyDeserializer text, JsonMapping classes) {
         return new KeyDeserializer() {
             @Override
             public Object deserializeKey(String name, DeserializationContext context) {
-                return text != null
-                                && !MappingRules.isJsonKey(
-                                        name, form, owner.describe(type.getRawClass()))
-                        ? text.deserializeKey(name, context)
-                        : owner.mapper().readValue(name, type);
+                if (text != null
+                        && !MappingRules.isJsonKey(
+                                name, form, classes.describe(type.getRawClass()))) {
+                    return text.deserializeKey(name, context);
+                }
+                ObjectMapper mapper = (ObjectMapper) context.getAttribute(MAPPER);
+                return mapper.readerFor(type).withAttribute(MAPPER, mapper).readValue(name);
             }
         };
     }

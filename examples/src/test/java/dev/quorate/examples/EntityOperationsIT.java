@@ -18,7 +18,7 @@ import dev.quorate.message.Write;
 import dev.quorate.node.EntityRef;
 import dev.quorate.node.EntitySet;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.call.ProgramShapes;
+import dev.quorate.node.call.ProgramSchemas;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.service.Services;
@@ -254,7 +254,7 @@ class EntityOperationsIT {
                 NodeAdmin admin = admin(node)) {
             node.entity(before, "ada").withDeadline(LIMIT).ask(new Arm());
             await().atMost(LIMIT)
-                    .until(() -> ProgramShapes.isStored(node.metadata().view(), "note"));
+                    .until(() -> ProgramSchemas.isStored(node.metadata().view(), "note"));
             command(0, node, admin, "backup", backups);
         }
         Entity<Memo> after = Entity.of("note", new Memo("")).onWrite(Arm.class, (_, _) -> 0L);
@@ -300,7 +300,7 @@ class EntityOperationsIT {
         try (Quorate node = Quorate.startSingle(directory, Entities.of(BOOK))) {
             node.entity(BOOK, "cash").withDeadline(LIMIT).ask(new Ledger.Open("ada", 10));
             await().atMost(LIMIT)
-                    .until(() -> ProgramShapes.isStored(node.metadata().view(), "book"));
+                    .until(() -> ProgramSchemas.isStored(node.metadata().view(), "book"));
         }
         Entities without = Entities.of(Counter.COUNTER);
         assertThatThrownBy(() -> Quorate.startSingle(directory, without).close())

@@ -89,7 +89,7 @@ public final class IndexedCustomers {
             case "lookup" -> lookUp(words.get(1));
             case "building" ->
                     Boolean.toString(
-                            node.health().problems(Duration.ZERO).problems().stream()
+                            node.internal().health().problems(Duration.ZERO).problems().stream()
                                     .anyMatch(one -> one.kind() == Problem.Kind.INDEX_BUILDING));
             case "heap" -> {
                 ManagementFactory.getMemoryMXBean().gc();

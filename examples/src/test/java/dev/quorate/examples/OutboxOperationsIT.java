@@ -132,7 +132,8 @@ class OutboxOperationsIT {
     }
 
     private static void awaitProblem(Quorate node, String text) {
-        await().atMost(LIMIT).until(() -> node.health().problems().toString().contains(text));
+        await().atMost(LIMIT)
+                .until(() -> node.internal().health().problems().toString().contains(text));
     }
 
     @Test
@@ -182,7 +183,8 @@ class OutboxOperationsIT {
             awaitCount(node, "sleeper", 1);
             awaitCount(node, "eve", 1);
             await().atMost(LIMIT)
-                    .until(() -> !node.health().problems().toString().contains("OUTBOX"));
+                    .until(() ->
+                            !node.internal().health().problems().toString().contains("OUTBOX"));
         }
     }
 
@@ -366,7 +368,8 @@ class OutboxOperationsIT {
             await().atMost(LIMIT)
                     .until(() ->
                             mails.size() == 5
-                                    && !node.health()
+                                    && !node.internal()
+                                            .health()
                                             .problems()
                                             .toString()
                                             .matches(".*(OUTBOX|TASKS).*"));

@@ -79,7 +79,7 @@ class ServiceDeploymentIT {
             cluster.restart(3, Services.of(withFee(1)));
             await().atMost(LIMIT)
                     .until(() ->
-                            cluster.node(1).health().problems().problems().stream()
+                            cluster.node(1).internal().health().problems().problems().stream()
                                     .anyMatch(one -> one.kind() == Problem.Kind.REPLICAS_DIFFER));
         }
     }

@@ -191,7 +191,7 @@ class ShopBackfillIT {
                 awaitEnd(cluster.node(1));
                 roll(cluster, Shop.STOCK);
                 supply(cluster.node(1), ITEMS / 2, 0, "new");
-                assertThat(cluster.node(1).entityClient().show("stock", "i77", 0))
+                assertThat(cluster.node(1).internal().entityClient().show("stock", "i77", 0))
                         .contains("item 77: new", "\"details\":\"old\"");
                 assertThatThrownBy(() -> cluster.restart(3, Entities.of(Shop.ORDER, PARTS)))
                         .hasMessageContaining("requires the backfill split-description");
@@ -222,7 +222,7 @@ class ShopBackfillIT {
         assertThat(placed).isGreaterThan(SOLD_ITEMS);
         await().atMost(LIMIT)
                 .until(() ->
-                        node.entityClient().outbox().orElseThrow().backlog().stream()
+                        node.internal().entityClient().outbox().orElseThrow().backlog().stream()
                                 .allMatch(one -> one.kind().equals("delayed")));
         Map<String, Shop.Stock> all = new TreeMap<>();
         try (var rows = node.entities(PARTS).askEach(new Show())) {
@@ -296,7 +296,10 @@ class ShopBackfillIT {
         try (Quorate node = Quorate.startSingle(home, Entities.of(Shop.ORDER, repairing))) {
             await().atMost(LIMIT)
                     .until(() ->
-                            node.entityClient().show("stock", "rare", 0).contains("\"padded\""));
+                            node.internal()
+                                    .entityClient()
+                                    .show("stock", "rare", 0)
+                                    .contains("\"padded\""));
             assertThat(node.entity(repairing, "rare").ask(new Shop.Release()).count()).isEqualTo(2);
         }
     }

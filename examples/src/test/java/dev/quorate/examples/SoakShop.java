@@ -90,7 +90,7 @@ public final class SoakShop {
                                 stop.countDown();
                                 closed.join();
                             }));
-            try (KvServer _ = KvServer.start(node, ListenerSettings.options(node));
+            try (KvServer _ = KvServer.start(node.internal(), ListenerSettings.options(node));
                     NodeAdmin _ =
                             NodeAdmin.start(node, home, new InetSocketAddress(args[1], 8081))) {
                 stop.await();

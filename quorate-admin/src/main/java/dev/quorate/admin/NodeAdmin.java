@@ -141,13 +141,16 @@ public final class NodeAdmin implements AutoCloseable {
         AdminToken token = AdminToken.openOrCreate(directory);
         AdminUsers users = new AdminUsers(new ClusterSettingsStore(node.settings()));
         BackupJobs backups = new BackupJobs(node, FileErrors::sentence, directory);
-        node.health().host(new AdminFacts(directory, backups, clients, new ResourceUsage()));
+        node.internal()
+                .health()
+                .host(new AdminFacts(directory, backups, clients, new ResourceUsage()));
         NodeViews views = new NodeViews(node, directory, backups, clients);
         AdminRoutes routes = routesOf(node, directory, views, backups, users);
         AdminPeers peers = new AdminPeers(node);
         HistoryService history = new HistoryService(node, peers);
         DoctorService doctor =
-                new DoctorService(node, peers, new Examiner(node.config(), node.linksAddress()));
+                new DoctorService(
+                        node, peers, new Examiner(node.config(), node.internal().linksAddress()));
         doctor.start();
         EventRecorder events = EventRecorder.start(node, directory, BuildVersion.current(), doctor);
         HttpService own =
@@ -188,7 +191,8 @@ public final class NodeAdmin implements AutoCloseable {
                 events,
                 new ArchiveFeed(
                         node.metadata()::view,
-                        new ReplicaQueries(node::group, node.scheduler(), node.view().self())));
+                        new ReplicaQueries(
+                                node::group, node.internal().scheduler(), node.view().self())));
     }
 
     private static AdminRoutes routesOf(
@@ -197,7 +201,7 @@ public final class NodeAdmin implements AutoCloseable {
         return new AdminRoutes(
                 views,
                 new AdminActions(node),
-                new SecurityService(self, node.security()),
+                new SecurityService(self, node.internal().security()),
                 new NodesService(self, node.membership()),
                 new GroupsService(node),
                 new PlacementService(node, directory),
@@ -297,7 +301,8 @@ public final class NodeAdmin implements AutoCloseable {
 
         @Override
         public ProblemsDocument problems() {
-            return ProblemsDocument.of(node.health().problems(), node.settings().all().now());
+            return ProblemsDocument.of(
+                    node.internal().health().problems(), node.settings().all().now());
         }
 
         @Override
@@ -307,7 +312,7 @@ public final class NodeAdmin implements AutoCloseable {
 
         @Override
         public AdminRoutes.SafeToStop safeToStop() {
-            StopVerdict verdict = node.health().safeToStop();
+            StopVerdict verdict = node.internal().health().safeToStop();
             return new AdminRoutes.SafeToStop(
                     verdict.isSafe(),
                     node.view().self().value(),
@@ -317,7 +322,7 @@ public final class NodeAdmin implements AutoCloseable {
 
         @Override
         public VShardsDocument vshards() {
-            return VShardsDocument.of(node.view(), node.load());
+            return VShardsDocument.of(node.view(), node.internal().load());
         }
 
         @Override
@@ -338,7 +343,7 @@ public final class NodeAdmin implements AutoCloseable {
 
         @Override
         public String metrics() {
-            update(node.health().problems());
+            update(node.internal().health().problems());
             return MetricsText.of(meters);
         }
 

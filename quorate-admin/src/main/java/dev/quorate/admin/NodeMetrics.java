@@ -65,7 +65,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
                 ClientListener.NONE,
                 disk.get(),
                 ArchiveProgress.NONE,
-                node.health().problems(PROBLEMS_AGE));
+                node.internal().health().problems(PROBLEMS_AGE));
     }
 
     private synchronized void update() {

@@ -71,8 +71,8 @@ final class Reports {
         NodeStatus status = quorate.status();
         Lifecycle lifecycle = status.lifecycle();
         RestoreState restore = StateRestore.of(quorate).incomplete();
-        ClosedState closed = quorate.closed();
-        String hung = quorate.health().whyHung();
+        ClosedState closed = quorate.internal().closed();
+        String hung = quorate.internal().health().whyHung();
         return new ClusterInfo(
                 view.cluster().toString(),
                 view.self().value(),
@@ -100,7 +100,7 @@ final class Reports {
             ArchiveProgress archive,
             ProblemList problems) {
 
-        ClusterSecurity security = quorate.security();
+        ClusterSecurity security = quorate.internal().security();
         ClusterView view = quorate.view();
         NodeStatus status = quorate.status();
         return new NodeFigures(
@@ -109,16 +109,16 @@ final class Reports {
                 status,
                 view,
                 quorate.metadata().view(),
-                quorate.links(),
+                quorate.internal().links(),
                 disk,
                 archive,
                 quorate.checks().overview().groups(),
-                quorate.transactionStatus(),
+                quorate.internal().transactionStatus(),
                 quorate.queries().status(),
                 quorate.serviceSizes(),
-                quorate.entityClient().localSizes(),
-                quorate.entityClient().localOutbox(),
-                quorate.entityClient().localTables(),
+                quorate.internal().entityClient().localSizes(),
+                quorate.internal().entityClient().localOutbox(),
+                quorate.internal().entityClient().localTables(),
                 security == null ? null : security.report().certificate().notAfter(),
                 problems,
                 BackupProblems.lastBackup(quorate.metadata().view().settings()));
@@ -127,7 +127,7 @@ final class Reports {
     private static Readiness readiness(
             Quorate quorate, ClusterView view, NodeStatus status, ClientListener listener) {
         Readiness own = Readiness.of(view, status.lifecycle(), listener.state());
-        String cause = own.ready() ? quorate.health().whyNotReady() : "";
+        String cause = own.ready() ? quorate.internal().health().whyNotReady() : "";
         return cause.isEmpty() ? own : new Readiness(false, cause);
     }
 
@@ -178,8 +178,10 @@ final class Reports {
 
     private static List<NodeReport.Link> links(Quorate quorate) {
         List<Long> relayed =
-                quorate.health().relays().stream().map(HealthReport.RelayedPeer::peer).toList();
-        return quorate.links().stream()
+                quorate.internal().health().relays().stream()
+                        .map(HealthReport.RelayedPeer::peer)
+                        .toList();
+        return quorate.internal().links().stream()
                 .map(one -> link(one, relayed.contains(one.peer().value())))
                 .toList();
     }

@@ -111,7 +111,7 @@ final class RedisListener implements AutoCloseable {
             return true;
         }
         try {
-            server = KvServer.start(quorate, options);
+            server = KvServer.start(quorate.internal(), options);
             LOG.info("Redis listener started on {}", text(server.address()));
             return true;
         } catch (IOException | RuntimeException | Error e) {

@@ -190,12 +190,12 @@ public final class RunningNode implements AutoCloseable {
                     Lifecycle state = quorate.lifecycle();
                     String behind =
                             state instanceof Lifecycle.Ready
-                                    ? quorate.health().whyCatchingUp()
+                                    ? quorate.internal().health().whyCatchingUp()
                                     : "";
                     return behind.isEmpty() ? state : new Lifecycle.Degraded(behind);
                 },
                 () ->
-                        quorate.health().whyHung().isEmpty()
+                        quorate.internal().health().whyHung().isEmpty()
                                 ? quorate.status().counts().turns()
                                 : -1);
     }

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.api.NotYet;
+import dev.quorate.api.Reach;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.client.ConnectionState;
 import dev.quorate.client.QuorateClient;
 import dev.quorate.client.RemoteLock;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.kv.KvServer;
@@ -176,7 +176,7 @@ class CallContractTest {
                             .machines(machines)
                             .start();
             node.register(PROCEDURES);
-            KvServer listener = KvServer.start(node, ListenerOptions.at("127.0.0.1", 0));
+            KvServer listener = KvServer.start(node.internal(), ListenerOptions.at("127.0.0.1", 0));
             return new Served(node, listener, connect(listener));
         }
 

@@ -14,8 +14,8 @@ import dev.quorate.metadata.MetadataState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.Founders;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.FoundingTicket;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.RecoveryMark;
 import dev.quorate.node.health.HealthReport;
@@ -340,7 +340,7 @@ class ClusterRemediesIT {
             ClusterRecovery recovery = ClusterRecovery.readAny(List.of(home), stores);
             assertThatThrownBy(() -> recovery.apply(0)).hasMessageContaining("call revoking()");
             NodeDirectory node = new NodeDirectory(home);
-            new RecoveryMark(ClusterCatalog.load(node.catalog()).cluster(), 0, recovery.decision())
+            new RecoveryMark(MembershipFile.load(node.catalog()).cluster(), 0, recovery.decision())
                     .save(node.recovery());
         } finally {
             stores.release();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.NodeAdmin;
-import dev.quorate.core.NodeInput;
+import dev.quorate.api.Reach;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Tasks;
@@ -129,7 +129,7 @@ class EmbeddedRemediesIT {
 
     /// The remedy that the problems have when time has passed, or a symptom has lasted.
     private Remedy later(Kind kind, Duration time, List<Symptoms.Lasting> symptoms) {
-        HealthReport now = node.health().problems(Duration.ZERO).reports().getFirst();
+        HealthReport now = node.internal().health().problems(Duration.ZERO).reports().getFirst();
         HealthReport aged =
                 new HealthReport(
                         now.node(),
@@ -180,7 +180,7 @@ class EmbeddedRemediesIT {
                         .submit(
                                 MetadataCodec.encode(TaskPause.after("a restore")),
                                 LIMIT,
-                                NodeInput.Reach.FORWARD)
+                                Reach.FORWARD)
                         .join();
         remedy = Remedy.of(home, Kind.TASKS_PAUSED, "");
         hasMailServer.set(true);

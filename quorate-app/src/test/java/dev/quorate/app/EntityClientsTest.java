@@ -63,7 +63,8 @@ class EntityClientsTest {
     @Test
     void messagesBatchesAndWatchesWork(@TempDir Path directory) throws IOException {
         try (Quorate node = Quorate.startSingle(directory, Entities.of(PURSE));
-                KvServer listener = KvServer.start(node, ListenerOptions.at("127.0.0.1", 0));
+                KvServer listener =
+                        KvServer.start(node.internal(), ListenerOptions.at("127.0.0.1", 0));
                 Jedis client = new Jedis("127.0.0.1", listener.address().getPort(), 20_000)) {
             String position =
                     call(client, "Q.READ purse a Coins {} WITHPOSITION")

@@ -21,7 +21,7 @@ import dev.quorate.entity.Entity;
 import dev.quorate.entity.Sorted;
 import dev.quorate.message.Write;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.call.ProgramShapes;
+import dev.quorate.node.call.ProgramSchemas;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -102,7 +102,7 @@ class EntityFeedTest {
                     .hasMessageContaining("--continuous");
             node.entity(CART, "ada").ask(new Put("tea", 1));
             await().atMost(Clusters.READY)
-                    .until(() -> ProgramShapes.isStored(node.metadata().view(), "cart"));
+                    .until(() -> ProgramSchemas.isStored(node.metadata().view(), "cart"));
             client.call(
                     new AdminEndpoint(admin.url(), AdminToken.read(home)),
                     AdminApi.ARCHIVE_START,

@@ -75,7 +75,7 @@ class GroupTransactionTest {
         assertThat(sum).isZero();
         assertThat(threads).singleElement().asString().contains("apply");
         assertThat(balance("{one}b")).isOne();
-        assertThat(node.transactionStatus().counts())
+        assertThat(node.internal().transactionStatus().counts())
                 .containsKey(TransactionStatus.Event.COMMITTED);
     }
 

@@ -53,7 +53,8 @@ class ReleasedClientIT {
         String classPath = ReleasedProgram.join(ReleasedProgram.latest().classPath());
         Path source = Files.writeString(directory.resolve("Caller.java"), CALLER);
         try (Quorate node = Quorate.startSingle(directory.resolve("node"), Entities.of(COUNTER));
-                KvServer listener = KvServer.start(node, ListenerOptions.at("127.0.0.1", 0))) {
+                KvServer listener =
+                        KvServer.start(node.internal(), ListenerOptions.at("127.0.0.1", 0))) {
             Process caller =
                     new ProcessBuilder(
                                     Path.of(System.getProperty("java.home"), "bin", "java")

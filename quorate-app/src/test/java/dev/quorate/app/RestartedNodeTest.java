@@ -42,7 +42,8 @@ class RestartedNodeTest {
     void aWatchContinuesFromItsPositionAfterAnOrderlyRestart() throws IOException {
         String position;
         try (Quorate node = Quorate.startSingle(directory, Entities.of(COUNT));
-                KvServer listener = KvServer.start(node, ListenerOptions.at("127.0.0.1", 0));
+                KvServer listener =
+                        KvServer.start(node.internal(), ListenerOptions.at("127.0.0.1", 0));
                 QuorateClient client = connect(listener)) {
             try (ClientWatch watch = client.entity("count", "k").watch(_ -> {})) {
                 position = watch.position();
@@ -52,7 +53,8 @@ class RestartedNodeTest {
         }
 
         try (Quorate node = Quorate.startSingle(directory, Entities.of(COUNT));
-                KvServer listener = KvServer.start(node, ListenerOptions.at("127.0.0.1", 0));
+                KvServer listener =
+                        KvServer.start(node.internal(), ListenerOptions.at("127.0.0.1", 0));
                 QuorateClient client = connect(listener)) {
             AtomicInteger events = new AtomicInteger();
             ClientWatch watch =
@@ -88,7 +90,12 @@ class RestartedNodeTest {
                 await().atMost(LIMIT)
                         .until(() ->
                                 isOpen.isDone()
-                                        || node.health().problems(Duration.ZERO).problems().stream()
+                                        || node
+                                                .internal()
+                                                .health()
+                                                .problems(Duration.ZERO)
+                                                .problems()
+                                                .stream()
                                                 .anyMatch(one ->
                                                         one.kind() == Problem.Kind.HANDLER_HUNG));
                 mayEnd.complete(null);

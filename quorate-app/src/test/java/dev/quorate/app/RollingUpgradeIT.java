@@ -3,7 +3,7 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.node.directory.ClusterCatalog;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.types.ClusterVersion;
 import java.io.PrintWriter;
@@ -118,7 +118,7 @@ class RollingUpgradeIT {
         await("node 3 has saved the cluster version")
                 .atMost(TIMEOUT)
                 .until(() ->
-                        ClusterCatalog.load(catalog).clusterVersion() == ClusterVersion.LATEST);
+                        MembershipFile.load(catalog).clusterVersion() == ClusterVersion.LATEST);
         fleet.stop(3);
         fleet.launch(3, release);
         assertThat(fleet.endsWithin(3, TIMEOUT)).isTrue();

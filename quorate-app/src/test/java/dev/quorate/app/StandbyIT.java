@@ -23,10 +23,10 @@ import dev.quorate.metadata.RestoreStep;
 import dev.quorate.metadata.ServiceVersions;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.metadata.TaskPause;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.ClosedStates;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.coordination.Candidate;
@@ -148,10 +148,10 @@ class StandbyIT {
 
         /// Waits until this standby has all writes that its source has acknowledged.
         void awaitWrites() {
-            long micros = node.clusterMicros();
+            long micros = node.internal().clusterMicros();
             await().atMost(LIMIT)
                     .until(() ->
-                            node.closed() instanceof StandbyState state
+                            node.internal().closed() instanceof StandbyState state
                                     && state.isWhole()
                                     && state.progress().checkpointMicros() > micros);
         }
@@ -377,8 +377,11 @@ class StandbyIT {
 
     @Test
     void clientsAvoidAClusterThatDoesNotFollowYet() throws Exception {
-        try (KvServer west = KvServer.start(source.node, ListenerOptions.at("127.0.0.1", 0));
-                KvServer east = KvServer.start(standby.node, ListenerOptions.at("127.0.0.1", 0))) {
+        try (KvServer west =
+                        KvServer.start(source.node.internal(), ListenerOptions.at("127.0.0.1", 0));
+                KvServer east =
+                        KvServer.start(
+                                standby.node.internal(), ListenerOptions.at("127.0.0.1", 0))) {
             for (int count = 2; count < 12; count++) {
                 try (QuorateClient client =
                         QuorateClient.builder(
@@ -394,8 +397,11 @@ class StandbyIT {
     @Test
     void clientsAndProbesFindTheOpenCluster() throws Exception {
         follow();
-        try (KvServer west = KvServer.start(source.node, ListenerOptions.at("127.0.0.1", 0));
-                KvServer east = KvServer.start(standby.node, ListenerOptions.at("127.0.0.1", 0));
+        try (KvServer west =
+                        KvServer.start(source.node.internal(), ListenerOptions.at("127.0.0.1", 0));
+                KvServer east =
+                        KvServer.start(
+                                standby.node.internal(), ListenerOptions.at("127.0.0.1", 0));
                 QuorateClient client =
                         QuorateClient.builder(
                                         "127.0.0.1:" + east.address().getPort(),
@@ -443,7 +449,7 @@ class StandbyIT {
         source.run("backup", archive, "--continuous");
         assertThat(source.run("standby", "hand-over", "--dry-run")).contains("After the hand-over");
         RestoreState restore = new RestoreState("b", 0, RestoreState.Stage.CLOSING);
-        WholeState.of(source.node)
+        BackupCut.of(source.node)
                 .closedStates()
                 .replace(null, null, List.of(new RestoreStep(restore)));
         assertThat(source.refusal("standby", "hand-over", "--dry-run"))
@@ -593,7 +599,8 @@ class StandbyIT {
         standby.run("standby", "follow", copied.toString());
         await().atMost(LIMIT)
                 .until(() ->
-                        standby.node.closed() instanceof StandbyState state && state.isWhole());
+                        standby.node.internal().closed() instanceof StandbyState state
+                                && state.isWhole());
         assertThat(standby.refusal("standby", "promote")).contains("only a copy");
         requireClosed(standby, ClusterRole.STANDBY);
         assertThat(source.add("a", 1)).isEqualTo(2);
@@ -602,13 +609,13 @@ class StandbyIT {
     @Test
     void aStandbyWithinABatchNoticesThatTheArchiveLacksItsRows() {
         follow();
-        ClosedStates states = WholeState.of(standby.node).closedStates();
+        ClosedStates states = BackupCut.of(standby.node).closedStates();
         // as if it had crashed while it loaded a change that a rollback has undone
         await().atMost(LIMIT)
                 .ignoreExceptions()
                 .until(() -> {
                     StandbyState state = (StandbyState) states.confirmed();
-                    long micros = standby.node.clusterMicros() + 1_000_000;
+                    long micros = standby.node.internal().clusterMicros() + 1_000_000;
                     states.replace(state, state.with(state.progress().loading(micros, micros)));
                     return true;
                 });

@@ -136,7 +136,7 @@ class StuckRemediesIT {
     /// The remedies for moves that the present symptoms give after an hour.
     private List<Remedy> remediesOfMoves() {
         List<HealthReport> aged =
-                first.health().problems(Duration.ZERO).reports().stream()
+                first.internal().health().problems(Duration.ZERO).reports().stream()
                         .map(now ->
                                 new HealthReport(
                                         now.node(),

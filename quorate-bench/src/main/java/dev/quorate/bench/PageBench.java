@@ -127,7 +127,7 @@ public final class PageBench {
 
     /// The default layout of entities.
     private void compact() {
-        node.vshards().compact(node.load());
+        node.vshards().compact(node.internal().load());
         while (Set.copyOf(node.view().groupOfVShard()).size() > 1) {
             LockSupport.parkNanos(TURN.toNanos());
         }

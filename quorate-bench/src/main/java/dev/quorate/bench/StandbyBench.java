@@ -84,12 +84,13 @@ public final class StandbyBench {
         void follow(Path archive) {
             jobs.follow(TargetAddress.of(archive));
             awaitJob();
-            await(() -> node().closed() instanceof StandbyState state && state.isWhole());
+            await(() ->
+                    node().internal().closed() instanceof StandbyState state && state.isWhole());
         }
 
         double lagSeconds() {
-            return ((StandbyState) Objects.requireNonNull(node().closed()))
-                            .lagMicros(node().clusterMicros())
+            return ((StandbyState) Objects.requireNonNull(node().internal().closed()))
+                            .lagMicros(node().internal().clusterMicros())
                     / 1e6;
         }
 
@@ -228,11 +229,11 @@ public final class StandbyBench {
             long begunNanos = System.nanoTime();
             var _ = source.jobs().standby().handOver(/* acts= */ true);
             await(() ->
-                    source.node().closed() instanceof HandOverState state
+                    source.node().internal().closed() instanceof HandOverState state
                             && state.stage() == HandOverState.Stage.HANDED_OVER);
             long closedNanos = System.nanoTime();
             var _ = standby.jobs().standby().promote(StandbyState.Stage.PLANNED, /* acts= */ true);
-            await(() -> standby.node().closed() == null);
+            await(() -> standby.node().internal().closed() == null);
             standby.node().entity(TEXT, "k0").ask(new Put(""));
             IO.println(
                     String.format(

@@ -15,7 +15,7 @@ import dev.quorate.types.ClusterFeature;
 ///
 /// @param seenVersion the cluster version at the node's start; its view may still be older
 /// @param hasOwnRouting see [dev.quorate.api.StateMachineFactory#hasOwnRouting]
-record CheckedWrites(int seenVersion, boolean hasOwnRouting) {
+public record CheckedWrites(int seenVersion, boolean hasOwnRouting) {
     /// The input that proposes a request to a data group.
     RaftInput.Propose proposal(Request request, MetadataView view) {
         boolean isPlain = request.entry() == null;

@@ -40,7 +40,7 @@ final class DiskReserve {
     private final Supplier<MetadataView> view;
     private final Predicate<NodeId> isLinked;
     private final Consumer<Bytes> reports;
-    private Predicate<Bytes> mayGrow = _ -> false;
+    private final Predicate<Bytes> mayGrow;
     private long freeBytes;
     private @Nullable DiskAlert own;
     // whether group 0 has alerts at this index, so that ordinary writes need no lookup
@@ -59,7 +59,9 @@ final class DiskReserve {
             Turn turn,
             Supplier<MetadataView> view,
             Predicate<NodeId> isLinked,
+            Predicate<Bytes> mayGrow,
             Consumer<Bytes> reports) {
+        this.mayGrow = mayGrow;
         this.self = self;
         this.turn = turn;
         this.view = view;
@@ -68,10 +70,6 @@ final class DiskReserve {
         reportAtNanos = turn.now().nanos();
         reclaimAtNanos = reportAtNanos;
         markAtNanos = reportAtNanos;
-    }
-
-    void growth(Predicate<Bytes> test) {
-        mayGrow = test;
     }
 
     void measured(DiskSpace space, ReplicaRegistry registry) {

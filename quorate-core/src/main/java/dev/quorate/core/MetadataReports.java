@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.metadata.Decision;
 import dev.quorate.metadata.MetadataCodec;
@@ -101,7 +102,7 @@ final class MetadataReports {
                 Request.Kind.WRITE,
                 ReadLevel.LINEARIZABLE,
                 report,
-                NodeInput.Reach.FORWARD,
+                Reach.FORWARD,
                 turn.now().nanos() + REPEAT_NANOS);
     }
 

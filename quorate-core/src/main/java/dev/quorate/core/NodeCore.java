@@ -14,10 +14,7 @@ import dev.quorate.raft.Entry;
 import dev.quorate.raft.RaftInput;
 import dev.quorate.raft.RaftMessage;
 import dev.quorate.raft.SnapshotMeta;
-import dev.quorate.transaction.TransactionLimits;
 import dev.quorate.transaction.TransactionStatus;
-import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Limits;
 import dev.quorate.types.Member;
@@ -25,12 +22,9 @@ import dev.quorate.types.Moment;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.ReplicaId;
 import dev.quorate.wire.PeerMessage;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +46,7 @@ public final class NodeCore {
     private static final long REQUEST_ID_BASE_MAX = 1L << 62;
 
     private final NodeId self;
-    private final RequestCheck check = new RequestCheck();
+    private final RequestCheck check;
     private final Turn turn;
     private final Requests requests;
     private final LinkOutages outages;
@@ -80,6 +74,7 @@ public final class NodeCore {
     ///   stored; null for none
     public NodeCore(
             NodeConfig config,
+            CoreOptions options,
             RandomGenerator random,
             Moment now,
             List<StoredReplica> replicas,
@@ -87,10 +82,13 @@ public final class NodeCore {
             List<LostReplica> lost,
             @Nullable MetadataSnapshot kept) {
         self = config.self();
+        check = new RequestCheck(options);
         turn =
                 new Turn(
                         new Credits(
-                                config.limits().journalCredits(), config.limits().applyCredits()));
+                                config.limits().journalCredits(), config.limits().applyCredits()),
+                        options.checkedWrites());
+        turn.admission().results().limit(options.resultBytes());
         metadata =
                 new MetadataGroup(
                         turn, config.founding(), kept, config.raftLimits().compactEntries());
@@ -108,91 +106,40 @@ public final class NodeCore {
                         config.limits(),
                         random.nextLong(REQUEST_ID_BASE_MAX),
                         ownAnswers);
+        requests.limitBatches(options.batches());
         registry =
                 new ReplicaRegistry(
                         config, random, turn, metadata, hints, gone, reports, quarantine, requests);
         mover = new ShardMover(config, turn, metadata, requests, ownAnswers, registry::find);
-        checker = new ReplicaChecker(self, turn, metadata, requests, ownAnswers, registry);
+        checker = new ReplicaChecker(self, options, turn, metadata, requests, ownAnswers, registry);
         operators = new OperatorRequests(config, turn, requests, registry);
         transactions =
                 new NodeTransactions(
                         config,
+                        options.transactions(),
                         random,
                         new NodeTransactions.Parts(
                                 turn, metadata, new Directory(), requests, ownAnswers, check));
         memory = new LogMemory(config, now, turn);
-        reserve = newReserve(reports);
+        reserve = newReserve(options, reports);
         clocks = new Clocks(config.self(), config.timing().heartbeat().toNanos(), now, turn);
         registry.restore(replicas);
         turn.end();
     }
 
-    private DiskReserve newReserve(MetadataReports reports) {
+    private DiskReserve newReserve(CoreOptions options, MetadataReports reports) {
         DiskReserve created =
                 new DiskReserve(
                         self,
                         turn,
                         metadata::view,
                         outages::reaches,
+                        options.mayGrow(),
                         entry ->
                                 requests.accept(
                                         null, Requests.NODE_ITSELF, reports.request(entry)));
         turn.admission().reserve(created);
         return created;
-    }
-
-    /// Sets the test for commands that may add data
-    /// ([dev.quorate.api.StateMachineFactory#reserveUser]). Called before the first step, if at
-    /// all.
-    public void growingCommands(Predicate<Bytes> mayGrow) {
-        reserve.growth(mayGrow);
-    }
-
-    /// Sets the function that gives the cluster version from which on a command may be in a log
-    /// ([dev.quorate.api.StateMachineFactory#versionOf]). Called before the first step, if at all.
-    public void commandVersions(ToIntFunction<Bytes> versionOf) {
-        check.versions(versionOf);
-    }
-
-    /// Lets the leaders mark writes, so that they run only where all their vShards are (rule H1).
-    /// Called before the first step, if at all.
-    ///
-    /// @param seenVersion the highest cluster version that this node has seen before
-    /// @param hasOwnRouting see [dev.quorate.api.StateMachineFactory#hasOwnRouting]
-    public void checkVShards(int seenVersion, boolean hasOwnRouting) {
-        check.seenVersion(seenVersion);
-        turn.checkedWrites(new CheckedWrites(seenVersion, hasOwnRouting));
-        if (!hasOwnRouting && ClusterFeature.ALL_VSHARDS_CHECKED.isIn(seenVersion)) {
-            check.requireRouting();
-        }
-    }
-
-    /// Sets the interval at which the states of replicas are compared without a request; zero, the
-    /// default, for never. Called before the first step, if at all.
-    public void compareStatesEvery(Duration interval) {
-        checker.compareStatesEvery(interval);
-    }
-
-    /// Has the replicas of this node's groups compared soon, unless this is its first start: it may
-    /// run another program than the others. Called before the first step, if at all.
-    public void compareStatesAfterRestart(long bootEpoch) {
-        checker.compareStatesAfterRestart(bootEpoch);
-    }
-
-    /// Sets the memory for results that are kept for retries (`ResultBudget.limit`). Called before
-    /// the first step, if at all.
-    public void keepResultsUpTo(long bytes) {
-        turn.admission().results().limit(bytes);
-    }
-
-    /// Sets when requests wait for each other. Called before the first step, if at all.
-    public void limitBatches(BatchLimits limits) {
-        requests.limitBatches(limits);
-    }
-
-    /// Sets the limits of transactions. Called before the first step, if at all.
-    public void limitTransactions(TransactionLimits limits) {
-        transactions.limit(limits);
     }
 
     /// The transactions that this node coordinates, and the locks of the groups that it leads.

@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachine;
 import dev.quorate.check.CheckMessage;
@@ -323,19 +324,4 @@ public sealed interface NodeInput {
 
     /// [NodeCore#nextDeadlineNanos()] may have passed. Harmless if it has not.
     record Wakeup() implements NodeInput {}
-
-    /// How a request reaches the leader.
-    enum Reach {
-        /// The node forwards it over the links.
-        FORWARD,
-        /// The caller contacts the leader itself; the answer names it
-        /// ([dev.quorate.api.Outcome.Retry#REDIRECT]).
-        REDIRECT,
-        /// This node's own replica answers the read, whatever its role: it asks the leader for the
-        /// index that it must have applied first.
-        HERE,
-        /// Like [#HERE] while this node's replica is current and not slow; otherwise like
-        /// [#FORWARD].
-        NEAREST,
-    }
 }

@@ -3,6 +3,7 @@ package dev.quorate.core;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Retry;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.metadata.Upgrade;
 import dev.quorate.transaction.CoordinatorEffect;
@@ -65,10 +66,12 @@ final class NodeTransactions implements TransactionPort {
     private final LinkedHashSet<GroupLocks> changed = new LinkedHashSet<>();
     private final Set<GroupLocks> watched = new LinkedHashSet<>();
     private final Map<NodeId, Long> heardNanos = new HashMap<>();
-    private TransactionLimits limits = TransactionLimits.DEFAULT;
+    private final TransactionLimits limits;
     private long tickNanos;
 
-    NodeTransactions(NodeConfig config, RandomGenerator random, Parts parts) {
+    NodeTransactions(
+            NodeConfig config, TransactionLimits limits, RandomGenerator random, Parts parts) {
+        this.limits = limits;
         this.config = config;
         this.parts = parts;
         turn = parts.turn();
@@ -79,10 +82,6 @@ final class NodeTransactions implements TransactionPort {
                         this,
                         random,
                         effect -> parts.turn().emit(new NodeEffect.Transact(effect)));
-    }
-
-    void limit(TransactionLimits next) {
-        limits = next;
     }
 
     void take(CoordinatorInput input) {
@@ -280,7 +279,7 @@ final class NodeTransactions implements TransactionPort {
                         Request.Kind.SESSION_WRITE,
                         ReadLevel.LINEARIZABLE,
                         entry.encode(),
-                        NodeInput.Reach.FORWARD,
+                        Reach.FORWARD,
                         nanos() + timeoutNanos,
                         awaitsResult);
         deferred.add(() -> parts.requests().accept(null, id, content));

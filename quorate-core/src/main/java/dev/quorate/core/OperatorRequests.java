@@ -1,7 +1,7 @@
 package dev.quorate.core;
 
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.core.Request.Content;
 import dev.quorate.core.Request.Kind;
 import dev.quorate.types.Bytes;

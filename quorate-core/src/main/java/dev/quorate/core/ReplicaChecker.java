@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.check.CheckEntry;
 import dev.quorate.check.CheckMessage;
@@ -62,7 +63,7 @@ final class ReplicaChecker {
     private final Set<GroupId> busy = new TreeSet<>();
     private final Set<GroupId> scanning = new TreeSet<>();
     private final Set<GroupId> withoutSpace = new TreeSet<>();
-    private CheckSchedule schedule;
+    private final CheckSchedule schedule;
     private long dueNanos;
     private long sweepNanos;
     private int cursor;
@@ -72,6 +73,7 @@ final class ReplicaChecker {
 
     ReplicaChecker(
             NodeId self,
+            CoreOptions options,
             Turn turn,
             MetadataGroup metadata,
             Requests requests,
@@ -85,20 +87,14 @@ final class ReplicaChecker {
         this.registry = registry;
         dueNanos = turn.now().nanos();
         sweepNanos = dueNanos;
-        schedule = new CheckSchedule(0, dueNanos);
-    }
-
-    void compareStatesEvery(Duration interval) {
+        Duration interval = options.checkInterval();
         schedule =
                 new CheckSchedule(
                         interval.compareTo(Duration.ofNanos(NodeCore.FOREVER_NANOS)) < 0
                                 ? interval.toNanos()
                                 : NodeCore.FOREVER_NANOS,
-                        schedule.startNanos());
-    }
-
-    void compareStatesAfterRestart(long bootEpoch) {
-        requestNanos = bootEpoch > 1 ? schedule.startNanos() + AFTER_RESTART_NANOS : null;
+                        dueNanos);
+        requestNanos = options.checksAfterStart() ? dueNanos + AFTER_RESTART_NANOS : null;
     }
 
     /// Any leader takes the requests from group 0.
@@ -267,16 +263,12 @@ final class ReplicaChecker {
                 GroupId.METADATA,
                 Request.Kind.WRITE,
                 MetadataCodec.encode(entry),
-                NodeInput.Reach.FORWARD,
+                Reach.FORWARD,
                 then);
     }
 
     private void submit(
-            GroupId group,
-            Request.Kind kind,
-            Bytes payload,
-            NodeInput.Reach reach,
-            Consumer<Outcome> then) {
+            GroupId group, Request.Kind kind, Bytes payload, Reach reach, Consumer<Outcome> then) {
         long deadlineNanos = turn.now().nanos() + REQUEST_NANOS;
         requests.accept(
                 null,
@@ -331,12 +323,7 @@ final class ReplicaChecker {
 
         @Override
         public void append(CheckEntry entry, Consumer<Outcome> then) {
-            submit(
-                    id(),
-                    Request.Kind.SESSION_WRITE,
-                    entry.encode(),
-                    NodeInput.Reach.REDIRECT,
-                    then);
+            submit(id(), Request.Kind.SESSION_WRITE, entry.encode(), Reach.REDIRECT, then);
         }
 
         @Override

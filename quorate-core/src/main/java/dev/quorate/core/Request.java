@@ -2,8 +2,8 @@ package dev.quorate.core;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Served;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.effect.EffectCommands;
 import dev.quorate.raft.Entry;
 import dev.quorate.raft.RaftInput;

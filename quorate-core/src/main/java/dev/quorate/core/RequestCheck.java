@@ -38,25 +38,23 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks that apply to every request, from any sender, before it is queued.
 final class RequestCheck {
-    private ToIntFunction<Bytes> versionOf = command -> 1;
-    private boolean needsRouting;
-    private int seenVersion;
+    private final ToIntFunction<Bytes> versionOf;
 
-    /// Makes data groups serve nothing until the view shows which vShards they had first (rule H1).
-    void requireRouting() {
-        needsRouting = true;
-    }
+    /// Whether data groups serve nothing until the view shows which vShards they had first (rule
+    /// H1).
+    private final boolean needsRouting;
 
-    /// Sets the highest cluster version that this node has seen before its start. The view is older
-    /// while group 0 is replayed.
-    void seenVersion(int version) {
-        seenVersion = version;
-    }
+    /// The highest cluster version before this start. The view is older while group 0 is replayed.
+    private final int seenVersion;
 
-    /// Sets the function that gives the cluster version from which on a command may be in a log
-    /// ([StateMachineFactory#versionOf]); until then every command may.
-    void versions(ToIntFunction<Bytes> known) {
-        versionOf = known;
+    RequestCheck(CoreOptions options) {
+        CheckedWrites writes = options.checkedWrites();
+        versionOf = options.commandVersions();
+        seenVersion = writes == null ? 0 : writes.seenVersion();
+        needsRouting =
+                writes != null
+                        && !writes.hasOwnRouting()
+                        && ClusterFeature.ALL_VSHARDS_CHECKED.isIn(seenVersion);
     }
 
     /// The refusal of a request; null if it is valid, and its sender may make it.

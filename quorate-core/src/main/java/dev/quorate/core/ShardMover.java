@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.api.ShardedStateMachine;
 import dev.quorate.core.NodeEffect.CopyShard;
@@ -271,7 +272,7 @@ final class ShardMover {
                         kind,
                         ReadLevel.LINEARIZABLE,
                         payload,
-                        NodeInput.Reach.FORWARD,
+                        Reach.FORWARD,
                         turn.now().nanos()
                                 + one.move.timeoutNanos(turn.now().nanos(), REQUEST_NANOS)));
     }

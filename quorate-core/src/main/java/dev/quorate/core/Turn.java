@@ -21,9 +21,10 @@ final class Turn {
     private NodeEffects out = NOWHERE;
     private boolean emitting;
     private boolean sent;
-    private @Nullable CheckedWrites checkedWrites;
+    private final @Nullable CheckedWrites checkedWrites;
 
-    Turn(Credits credits) {
+    Turn(Credits credits, @Nullable CheckedWrites checkedWrites) {
+        this.checkedWrites = checkedWrites;
         this.credits = credits;
     }
 
@@ -68,10 +69,6 @@ final class Turn {
     /// Null if writes are appended as they are.
     @Nullable CheckedWrites checkedWrites() {
         return checkedWrites;
-    }
-
-    void checkedWrites(CheckedWrites checks) {
-        checkedWrites = checks;
     }
 
     Admission admission() {

@@ -3,7 +3,7 @@ package dev.quorate.enrolment;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.UnknownFields;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.util.SortedMap;
@@ -25,7 +25,7 @@ public record Claim(
         String client,
         SortedMap<String, String> addresses,
         SortedMap<String, String> labels,
-        WireRange wire) {
+        VersionRange wire) {
     /// Whether the node must never vote.
     boolean isObserver() {
         return NodeInfo.NO.equals(labels.get(NodeInfo.VOTER));

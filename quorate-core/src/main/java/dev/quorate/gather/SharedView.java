@@ -1,6 +1,5 @@
 package dev.quorate.gather;
 
-import dev.quorate.query.QueryFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -41,23 +40,19 @@ public final class SharedView {
 
     /// Begins to read.
     ///
-    /// @throws QueryFailure if the view is gone
-    public synchronized void enter() {
+    /// @return false if the view is gone
+    public synchronized boolean enter() {
         if (isRevoked || isClosed) {
-            throw revoked();
+            return false;
         }
         readers++;
+        return true;
     }
 
     /// Ends what [#enter] has begun.
     public synchronized void exit() {
         readers--;
         closeIfUnused();
-    }
-
-    /// The failure of a query whose view was revoked.
-    public static QueryFailure revoked() {
-        return QueryFailure.lost("a replica that the query reads was closed or removed");
     }
 
     /// Cancels the readers, because the machine closes. It must wait for [#isClosed].

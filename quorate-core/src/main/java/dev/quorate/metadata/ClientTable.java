@@ -44,44 +44,71 @@ public final class ClientTable {
         }
     }
 
-    /// The key of every index; an index leaves the parts empty that it does not need.
-    private record Key(String group, String name, long major, long minor)
-            implements Comparable<Key> {
-        static Key ofNumber(long session, long number) {
-            return new Key("", "", session, number);
-        }
+    private record SessionEnd(long micros, long session) implements Comparable<SessionEnd> {
 
-        static Key ofPlace(ClientClaim claim) {
-            return new Key(claim.kind(), claim.name(), claim.token(), 0);
+        @Override
+        public int compareTo(SessionEnd other) {
+            int order = Long.compare(micros, other.micros);
+            return order != 0 ? order : Long.compare(session, other.session);
         }
+    }
 
-        static Key ofHolder(String name, String holder) {
-            return new Key(name, holder, 0, 0);
+    private record ClaimNumber(long session, long number) implements Comparable<ClaimNumber> {
+
+        @Override
+        public int compareTo(ClaimNumber other) {
+            int order = Long.compare(session, other.session);
+            return order != 0 ? order : Long.compare(number, other.number);
+        }
+    }
+
+    private record QueuePlace(String kind, String name, long token)
+            implements Comparable<QueuePlace> {
+        static QueuePlace of(ClientClaim claim) {
+            return new QueuePlace(claim.kind(), claim.name(), claim.token());
         }
 
         @Override
-        public int compareTo(Key other) {
-            int order = group.compareTo(other.group);
+        public int compareTo(QueuePlace other) {
+            int order = kind.compareTo(other.kind);
             order = order != 0 ? order : name.compareTo(other.name);
-            order = order != 0 ? order : Long.compare(major, other.major);
-            return order != 0 ? order : Long.compare(minor, other.minor);
+            return order != 0 ? order : Long.compare(token, other.token);
+        }
+    }
+
+    private record Holder(String name, String holder) implements Comparable<Holder> {
+
+        @Override
+        public int compareTo(Holder other) {
+            int order = name.compareTo(other.name);
+            return order != 0 ? order : holder.compareTo(other.holder);
+        }
+    }
+
+    /// @param age the negated token, so that the newest hold of a name is its first
+    private record HoldAge(String name, long age) implements Comparable<HoldAge> {
+
+        @Override
+        public int compareTo(HoldAge other) {
+            int order = name.compareTo(other.name);
+            return order != 0 ? order : Long.compare(age, other.age);
         }
     }
 
     private record Sessions(
             SortedTable<Long, ClaimSession> byId,
             SortedTable<Long, Long> byNonce,
-            SortedTable<Key, Key> ends,
+            SortedTable<SessionEnd, SessionEnd> ends,
             long lastId) {
         static final Sessions NONE =
                 new Sessions(SortedTable.empty(), SortedTable.empty(), SortedTable.empty(), 0);
 
-        static Key endOf(ClaimSession session) {
-            return Key.ofNumber(session.expiresAtMicros(), session.id());
+        static SessionEnd endOf(ClaimSession session) {
+            return new SessionEnd(session.expiresAtMicros(), session.id());
         }
 
         /// Most changes of a session leave its end as it is.
-        SortedTable<Key, Key> endsWith(ClaimSession next) {
+        SortedTable<SessionEnd, SessionEnd> endsWith(ClaimSession next) {
             ClaimSession old = byId.get(next.id());
             if (old != null && old.expiresAtMicros() == next.expiresAtMicros()) {
                 return ends;
@@ -91,15 +118,16 @@ public final class ClientTable {
     }
 
     private record Claims(
-            SortedTable<Key, ClientClaim> byNumber, SortedTable<Key, ClientClaim> byPlace) {
+            SortedTable<ClaimNumber, ClientClaim> byNumber,
+            SortedTable<QueuePlace, ClientClaim> byPlace) {
         static final Claims NONE = new Claims(SortedTable.empty(), SortedTable.empty());
     }
 
-    private record HoldEnd(long micros, Key holder) implements Comparable<HoldEnd> {
-        static final HoldEnd FIRST = new HoldEnd(Long.MIN_VALUE, Key.ofHolder("", ""));
+    private record HoldEnd(long micros, Holder holder) implements Comparable<HoldEnd> {
+        static final HoldEnd FIRST = new HoldEnd(Long.MIN_VALUE, new Holder("", ""));
 
         static HoldEnd of(TimedHold hold) {
-            return new HoldEnd(hold.endsAtMicros(), Key.ofHolder(hold.name(), hold.holder()));
+            return new HoldEnd(hold.endsAtMicros(), new Holder(hold.name(), hold.holder()));
         }
 
         @Override
@@ -110,16 +138,16 @@ public final class ClientTable {
     }
 
     private record Holds(
-            SortedTable<Key, TimedHold> byHolder,
-            SortedTable<Key, TimedHold> byAge,
+            SortedTable<Holder, TimedHold> byHolder,
+            SortedTable<HoldAge, TimedHold> byAge,
             SortedTable<HoldEnd, TimedHold> byEnd,
             long forgottenMicros) {
         static final Holds NONE =
                 new Holds(SortedTable.empty(), SortedTable.empty(), SortedTable.empty(), 0);
 
         /// The newest of a name comes first.
-        static Key ageOf(TimedHold hold) {
-            return new Key(hold.name(), "", -hold.token(), 0);
+        static HoldAge ageOf(TimedHold hold) {
+            return new HoldAge(hold.name(), -hold.token());
         }
     }
 
@@ -165,9 +193,9 @@ public final class ClientTable {
     public List<ClaimSession> sessionsExpiredAt(long micros) {
         return sessions
                 .ends
-                .valuesFrom(Key.ofNumber(Long.MIN_VALUE, 0), end -> end.major <= micros)
+                .valuesFrom(new SessionEnd(Long.MIN_VALUE, 0), end -> end.micros <= micros)
                 .stream()
-                .map(end -> Objects.requireNonNull(session(end.minor)))
+                .map(end -> Objects.requireNonNull(session(end.session)))
                 .sorted(Comparator.comparingLong(ClaimSession::id))
                 .toList();
     }
@@ -179,13 +207,13 @@ public final class ClientTable {
 
     /// A claim; null if there is none.
     public @Nullable ClientClaim claim(long session, long number) {
-        return claims.byNumber.get(Key.ofNumber(session, number));
+        return claims.byNumber.get(new ClaimNumber(session, number));
     }
 
     /// The claims of a session, by number.
     public List<ClientClaim> claimsOf(long session) {
         return claims.byNumber.valuesFrom(
-                Key.ofNumber(session, Long.MIN_VALUE), claim -> claim.session() == session);
+                new ClaimNumber(session, Long.MIN_VALUE), claim -> claim.session() == session);
     }
 
     /// All claims, by session and number.
@@ -201,12 +229,12 @@ public final class ClientTable {
     /// The claims of clients on a name, the oldest first.
     public List<ClientClaim> queue(String kind, String name) {
         return claims.byPlace.valuesFrom(
-                new Key(kind, name, Long.MIN_VALUE, 0), claim -> isOn(claim, kind, name));
+                new QueuePlace(kind, name, Long.MIN_VALUE), claim -> isOn(claim, kind, name));
     }
 
     /// The token of the oldest claim of a client on a name; [Long#MAX_VALUE] if there is none.
     public long firstToken(String kind, String name) {
-        ClientClaim first = claims.byPlace.ceiling(new Key(kind, name, Long.MIN_VALUE, 0));
+        ClientClaim first = claims.byPlace.ceiling(new QueuePlace(kind, name, Long.MIN_VALUE));
         return first != null && isOn(first, kind, name) ? first.token() : Long.MAX_VALUE;
     }
 
@@ -216,12 +244,12 @@ public final class ClientTable {
 
     /// A holder's timed lock; null if there is none. It may have ended.
     public @Nullable TimedHold hold(String name, String holder) {
-        return holds.byHolder.get(Key.ofHolder(name, holder));
+        return holds.byHolder.get(new Holder(name, holder));
     }
 
     /// The newest timed lock of a name; null if there is none. It may have ended.
     public @Nullable TimedHold newestHold(String name) {
-        TimedHold hold = holds.byAge.ceiling(new Key(name, "", Long.MIN_VALUE, 0));
+        TimedHold hold = holds.byAge.ceiling(new HoldAge(name, Long.MIN_VALUE));
         return hold != null && hold.name().equals(name) ? hold : null;
     }
 
@@ -316,8 +344,9 @@ public final class ClientTable {
         return new ClientTable(
                 sessions,
                 new Claims(
-                        claims.byNumber.with(Key.ofNumber(claim.session(), claim.number()), claim),
-                        claims.byPlace.with(Key.ofPlace(claim), claim)),
+                        claims.byNumber.with(
+                                new ClaimNumber(claim.session(), claim.number()), claim),
+                        claims.byPlace.with(QueuePlace.of(claim), claim)),
                 holds,
                 quotas.plus(userOf(claim), 0, claim.bytes()));
     }
@@ -327,8 +356,8 @@ public final class ClientTable {
         return new ClientTable(
                 sessions,
                 new Claims(
-                        claims.byNumber.without(Key.ofNumber(claim.session(), claim.number())),
-                        claims.byPlace.without(Key.ofPlace(claim))),
+                        claims.byNumber.without(new ClaimNumber(claim.session(), claim.number())),
+                        claims.byPlace.without(QueuePlace.of(claim))),
                 holds,
                 quotas.plus(userOf(claim), 0, -claim.bytes()));
     }
@@ -344,7 +373,7 @@ public final class ClientTable {
                 sessions,
                 claims,
                 new Holds(
-                        holds.byHolder.with(Key.ofHolder(hold.name(), hold.holder()), hold),
+                        holds.byHolder.with(new Holder(hold.name(), hold.holder()), hold),
                         holds.byAge.with(Holds.ageOf(hold), hold),
                         (old == null ? holds.byEnd : holds.byEnd.without(HoldEnd.of(old)))
                                 .with(HoldEnd.of(hold), hold),
@@ -358,7 +387,7 @@ public final class ClientTable {
                 sessions,
                 claims,
                 new Holds(
-                        holds.byHolder.without(Key.ofHolder(hold.name(), hold.holder())),
+                        holds.byHolder.without(new Holder(hold.name(), hold.holder())),
                         holds.byAge.without(Holds.ageOf(hold)),
                         holds.byEnd.without(HoldEnd.of(hold)),
                         holds.forgottenMicros),

@@ -102,10 +102,10 @@ public sealed interface MetadataEntry
     /// @param to the new version; every node must support it
     record ClusterVersionBump(int from, int to, UnknownFields unknown) implements MetadataEntry {
         public ClusterVersionBump {
-            if (from < 0 || to <= from || to > WireRange.VERSION_MAX) {
+            if (from < 0 || to <= from || to > VersionRange.VERSION_MAX) {
                 throw new IllegalArgumentException(
                         "the cluster version must rise within 0.."
-                                + WireRange.VERSION_MAX
+                                + VersionRange.VERSION_MAX
                                 + ", not go from "
                                 + from
                                 + " to "

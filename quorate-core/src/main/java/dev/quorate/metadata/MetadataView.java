@@ -72,7 +72,7 @@ public record MetadataView(
         GroupInfo.requireNotNegative("index", index);
         GroupInfo.requireNotNegative("catalog counter", catalogEntriesApplied);
         GroupInfo.requireNotNegative("surrogate", surrogateHighWater);
-        if (version < 0 || version > WireRange.VERSION_MAX) {
+        if (version < 0 || version > VersionRange.VERSION_MAX) {
             throw new IllegalArgumentException("cluster version out of range: " + version);
         }
         if (nextReplicaId < 1) {

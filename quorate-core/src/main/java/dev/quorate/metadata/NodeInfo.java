@@ -24,7 +24,7 @@ public record NodeInfo(
         String clientAddress,
         SortedMap<String, String> addresses,
         SortedMap<String, String> labels,
-        WireRange wire,
+        VersionRange wire,
         long incarnation,
         UnknownFields unknown) {
     /// Bytes of a key pin.
@@ -72,7 +72,7 @@ public record NodeInfo(
                 clientAddress,
                 Collections.emptySortedMap(),
                 Collections.emptySortedMap(),
-                new WireRange(1, 1),
+                new VersionRange(1, 1),
                 0,
                 UnknownFields.NONE);
     }
@@ -119,7 +119,7 @@ public record NodeInfo(
     }
 
     /// A copy that supports other versions.
-    public NodeInfo withWire(WireRange next) {
+    public NodeInfo withWire(VersionRange next) {
         return with(state, spkiPin, labels, next, incarnation);
     }
 
@@ -132,7 +132,7 @@ public record NodeInfo(
             NodeState nextState,
             Bytes pin,
             SortedMap<String, String> nextLabels,
-            WireRange nextWire,
+            VersionRange nextWire,
             long nextIncarnation) {
         return new NodeInfo(
                 id,

@@ -23,7 +23,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.UnknownFields;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.raft.Configuration;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
@@ -338,7 +338,7 @@ class GroupCheckerTest {
                 "",
                 new TreeMap<>(),
                 new TreeMap<>(),
-                new WireRange(1, CheckEntry.VERSION),
+                new VersionRange(1, CheckEntry.VERSION),
                 0,
                 UnknownFields.NONE);
     }

@@ -12,7 +12,7 @@ import dev.quorate.metadata.MetadataState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.metadata.rules.RegistryRules;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
@@ -60,7 +60,7 @@ final class CoordinatedNodes {
                 LongStream.rangeClosed(1, 3)
                         .mapToObj(id ->
                                 NodeInfo.joining(new NodeId(id), "h:" + id, "")
-                                        .withWire(new WireRange(1, version)))
+                                        .withWire(new VersionRange(1, version)))
                         .toList();
         apply(Founding.batch(new ClusterId(1, 2), nodes, 1, 3));
         assertThat(view().version()).isEqualTo(version);

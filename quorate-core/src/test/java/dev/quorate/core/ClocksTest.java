@@ -26,7 +26,7 @@ class ClocksTest {
     private static final long BEAT_NANOS = 100_000_000;
     private static final long HOUR_MICROS = 3_600_000_000L;
 
-    private final Turn turn = new Turn(new Credits(1, 1));
+    private final Turn turn = new Turn(new Credits(1, 1), null);
     private final List<NodeEffect> effects = new ArrayList<>();
     private long nanos = 5_000_000_000L;
     private long wallMicros = 1_800_000_000_000_000L;

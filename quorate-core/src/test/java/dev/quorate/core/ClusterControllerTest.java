@@ -87,7 +87,7 @@ class ClusterControllerTest {
     @Test
     void aLeaderWithAnOutdatedStateRemovesNoLearner() {
         // given a node that is a learner of group 0
-        ClusterHarness cluster = ClusterHarness.ofVersion(ClusterVersion.V1);
+        ClusterHarness cluster = ClusterHarness.ofVersion(ClusterVersion.V1, null);
         cluster.runUntilLed();
         long founded = cluster.core(cluster.nodes().getFirst()).view().index();
         cluster.add(4);

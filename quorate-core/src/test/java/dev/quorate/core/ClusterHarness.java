@@ -1,13 +1,13 @@
 package dev.quorate.core;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.NodeInfo;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.raft.Configuration;
 import dev.quorate.raft.RaftConfig;
 import dev.quorate.raft.RaftEffect.RoleName;
@@ -36,12 +36,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster of whole nodes on ideal lanes and links. Time advances in milliseconds, and the
 /// effects of one turn are inputs of the next.
 final class ClusterHarness {
-    static final WireRange VERSIONS = new WireRange(1, ClusterVersion.OLDEST_SERVED);
+    static final VersionRange VERSIONS = new VersionRange(1, ClusterVersion.OLDEST_SERVED);
 
     private final Map<NodeId, HarnessNode> nodes = new TreeMap<>();
     private final Set<NodeId> cutOff = new TreeSet<>();
@@ -62,7 +63,11 @@ final class ClusterHarness {
     private final List<String> trace = new ArrayList<>();
     private final NodeTrace nodeTrace = new NodeTrace();
     private final Set<NodeId> receivers = new TreeSet<>();
+    private final @Nullable CheckedWrites checkedWrites;
     private long packets;
+
+    /// The cluster versions of commands, by the node whose build knows them.
+    final Map<NodeId, ToIntFunction<Bytes>> builds = new HashMap<>();
 
     ClusterHarness(int count, int groups) {
         this(count, groups, NodeConfig.NodeLimits.DEFAULT, RaftConfig.Limits.DEFAULT);
@@ -78,17 +83,18 @@ final class ClusterHarness {
 
     ClusterHarness(
             int count, int groups, NodeConfig.NodeLimits limits, RaftConfig.Limits raftLimits) {
-        this(count, groups, limits, raftLimits, VERSIONS);
+        this(count, groups, limits, raftLimits, VERSIONS, null);
     }
 
     /// Three nodes of an old cluster version, which records no decisions and checks no replicas.
-    static ClusterHarness ofVersion(int version) {
+    static ClusterHarness ofVersion(int version, @Nullable CheckedWrites checkedWrites) {
         return new ClusterHarness(
                 3,
                 1,
                 NodeConfig.NodeLimits.DEFAULT,
                 RaftConfig.Limits.DEFAULT,
-                new WireRange(1, version));
+                new VersionRange(1, version),
+                checkedWrites);
     }
 
     private ClusterHarness(
@@ -96,7 +102,9 @@ final class ClusterHarness {
             int groups,
             NodeConfig.NodeLimits limits,
             RaftConfig.Limits raftLimits,
-            WireRange versions) {
+            VersionRange versions,
+            @Nullable CheckedWrites checkedWrites) {
+        this.checkedWrites = checkedWrites;
         this.limits = limits;
         this.raftLimits = raftLimits;
         List<NodeInfo> infos = new ArrayList<>();
@@ -499,6 +507,9 @@ final class ClusterHarness {
         node.start(
                 new NodeCore(
                         config,
+                        CoreOptions.DEFAULT.withCommands(
+                                command -> builds.getOrDefault(node.id, _ -> 1).applyAsInt(command),
+                                checkedWrites),
                         new Random(++boots),
                         now(),
                         stored,

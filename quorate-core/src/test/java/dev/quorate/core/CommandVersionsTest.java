@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Retry;
+import dev.quorate.api.Reach;
 import dev.quorate.api.StateMachineFactory;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.raft.RaftEffect.RoleName;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
@@ -41,11 +41,11 @@ class CommandVersionsTest {
         // given a cluster with the old build on its last node
         NodeId last = cluster.nodes().getLast();
         for (NodeId node : cluster.nodes()) {
-            cluster.core(node)
-                    .commandVersions(
-                            node.equals(last)
-                                    ? CommandVersionsTest::oldBuild
-                                    : CommandVersionsTest::newBuild);
+            cluster.builds.put(
+                    node,
+                    node.equals(last)
+                            ? CommandVersionsTest::oldBuild
+                            : CommandVersionsTest::newBuild);
             if (!node.equals(last)) {
                 upgraded(node);
             }
@@ -65,7 +65,7 @@ class CommandVersionsTest {
                                         + " finalized"));
 
         // until the last node is upgraded
-        cluster.core(last).commandVersions(CommandVersionsTest::newBuild);
+        cluster.builds.put(last, CommandVersionsTest::newBuild);
         upgraded(last);
         cluster.runUntil(
                 "the upgrade is finalized",
@@ -83,7 +83,7 @@ class CommandVersionsTest {
         NodeId leader = cluster.nodeWithRole(G1, RoleName.LEADER);
         NodeId other =
                 cluster.nodes().stream().filter(n -> !n.equals(leader)).findFirst().orElseThrow();
-        cluster.core(leader).commandVersions(CommandVersionsTest::oldBuild);
+        cluster.builds.put(leader, CommandVersionsTest::oldBuild);
 
         assertThat(cluster.write(other, G1, "new a", Reach.FORWARD))
                 .isInstanceOfSatisfying(
@@ -100,7 +100,7 @@ class CommandVersionsTest {
         NodeId leader = cluster.nodeWithRole(G1, RoleName.LEADER);
         NodeId other =
                 cluster.nodes().stream().filter(n -> !n.equals(leader)).findFirst().orElseThrow();
-        cluster.core(leader).commandVersions(CommandVersionsTest::newBuild);
+        cluster.builds.put(leader, CommandVersionsTest::newBuild);
 
         assertThat(cluster.write(leader, G1, "new a", Reach.FORWARD))
                 .isInstanceOf(Outcome.Rejected.class);
@@ -115,7 +115,7 @@ class CommandVersionsTest {
                                 node,
                                 new TopologyChange.Rejoin(
                                         known.withIncarnation(known.incarnation() + 1)
-                                                .withWire(new WireRange(1, ClusterVersion.V8)))))
+                                                .withWire(new VersionRange(1, ClusterVersion.V8)))))
                 .isInstanceOf(Outcome.Applied.class);
     }
 }

@@ -3,8 +3,8 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.raft.RaftEffect.RoleName;
 import dev.quorate.raft.RaftMessage;
 import dev.quorate.raft.RaftMessage.ReadIndexRequest;

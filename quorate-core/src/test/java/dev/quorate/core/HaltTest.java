@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.raft.HardState;
 import dev.quorate.raft.RaftEffect.RoleName;
 import dev.quorate.types.Bytes;

@@ -114,6 +114,7 @@ class InvitationTest {
                                 NodeConfig.NodeLimits.DEFAULT,
                                 null)
                         .withAdmission(admission);
-        return new NodeCore(config, new Random(1), now, List.of(), gone, List.of(), null);
+        return new NodeCore(
+                config, CoreOptions.DEFAULT, new Random(1), now, List.of(), gone, List.of(), null);
     }
 }

@@ -3,8 +3,8 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.core.NodeEffect.LeaderChanged;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.raft.Credits;
 import dev.quorate.raft.RaftEffect.RoleName;
 import dev.quorate.raft.RaftMessage;
@@ -25,7 +25,7 @@ class LeaderHintsTest {
     private static final NodeId NEWER = new NodeId(3);
 
     private final List<NodeEffect> effects = new ArrayList<>();
-    private final Turn turn = new Turn(new Credits(1, 1));
+    private final Turn turn = new Turn(new Credits(1, 1), null);
     private final LeaderHints hints = new LeaderHints(new NodeId(1), turn);
 
     @BeforeEach

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Code;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.CaCertificate;
 import dev.quorate.metadata.CaTrustChange;
 import dev.quorate.raft.RaftEffect.RoleName;

@@ -26,7 +26,7 @@ class QuarantineReportTest {
     private static final GroupId G1 = new GroupId(1);
     private static final long SECOND = 1_000_000_000;
 
-    private final Turn turn = new Turn(new Credits(1, 1));
+    private final Turn turn = new Turn(new Credits(1, 1), null);
     private final MetadataState founded = founded();
     private final Member member = memberOf(founded.view());
     private final LostReplica lost =

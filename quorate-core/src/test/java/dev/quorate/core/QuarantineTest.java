@@ -3,7 +3,7 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.raft.RaftEffect.RoleName;
 import dev.quorate.types.GroupId;

@@ -19,16 +19,17 @@ import org.junit.jupiter.api.Test;
 class ReconcilerTest {
     private static final GroupId G1 = new GroupId(1);
 
-    private final ClusterHarness cluster = ClusterHarness.ofVersion(ClusterVersion.V3);
+    /// It accepts the records of a repair, but has no checker that would end it.
+    private final ClusterHarness cluster =
+            ClusterHarness.ofVersion(
+                    ClusterVersion.V3,
+                    new CheckedWrites(ClusterVersion.OLDEST_SERVED, /* hasOwnRouting= */ true));
 
     @Test
     void theSourceOfARepairIsRemovedOnlyAfterTheRepair() {
         cluster.runUntilLed();
         NodeId leader = cluster.nodeWithRole(G1, RoleName.LEADER);
-        // it accepts the records of a repair, but has no checker that would end it
-        cluster.core(leader).checkVShards(ClusterVersion.OLDEST_SERVED, /* hasOwnRouting= */ true);
-        NodeId zero = cluster.nodeWithRole(GroupId.METADATA, RoleName.LEADER);
-        cluster.core(zero).checkVShards(ClusterVersion.OLDEST_SERVED, /* hasOwnRouting= */ true);
+
         Member source =
                 voters(leader).stream()
                         .filter(one -> !one.node().equals(leader))

@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.Reach;
 import dev.quorate.transaction.Age;
 import dev.quorate.transaction.Attempt;
 import dev.quorate.transaction.GrantId;
@@ -33,8 +34,7 @@ class ReleaseAdmissionTest {
                 null,
                 1,
                 Request.Content.of(
-                        new NodeInput.SessionWrite(
-                                1, GROUP, entry.encode(), 1, NodeInput.Reach.FORWARD)));
+                        new NodeInput.SessionWrite(1, GROUP, entry.encode(), 1, Reach.FORWARD)));
     }
 
     @Test

@@ -60,6 +60,7 @@ class ReplicaRegistryTest {
         NodeCore core =
                 new NodeCore(
                         config,
+                        CoreOptions.DEFAULT,
                         new Random(1),
                         now,
                         List.of(new StoredReplica(replica, log)),

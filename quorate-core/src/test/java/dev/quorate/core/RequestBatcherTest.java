@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.Reach;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.util.ArrayList;
@@ -121,6 +122,6 @@ class RequestBatcherTest {
                 lastId,
                 Request.Content.of(
                         new NodeInput.Write(
-                                lastId, new GroupId(1), Bytes.EMPTY, 0, NodeInput.Reach.FORWARD)));
+                                lastId, new GroupId(1), Bytes.EMPTY, 0, Reach.FORWARD)));
     }
 }

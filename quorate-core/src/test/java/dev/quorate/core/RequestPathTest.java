@@ -2,7 +2,7 @@ package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.raft.RaftEffect.RoleName;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;

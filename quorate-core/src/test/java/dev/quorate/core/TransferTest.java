@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Retry;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.raft.RaftEffect.RoleName;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
@@ -127,7 +127,7 @@ class AdmissionPolicyTest {
                         "",
                         new TreeMap<>(),
                         new TreeMap<>(labels),
-                        new WireRange(1, 1));
+                        new VersionRange(1, 1));
         return new Inquiry(claim, Bytes.EMPTY, FOUNDERS, null);
     }
 }

@@ -9,7 +9,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.UnknownFields;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
@@ -64,7 +64,7 @@ final class TestMetadata {
                 "",
                 new TreeMap<>(),
                 new TreeMap<>(),
-                new WireRange(1, 1),
+                new VersionRange(1, 1),
                 0,
                 UnknownFields.NONE);
     }
@@ -78,7 +78,7 @@ final class TestMetadata {
                 "",
                 new TreeMap<>(),
                 new TreeMap<>(),
-                new WireRange(1, 1));
+                new VersionRange(1, 1));
     }
 
     static Bytes hash(int seed) {

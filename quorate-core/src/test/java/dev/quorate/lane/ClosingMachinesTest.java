@@ -30,7 +30,7 @@ class ClosingMachinesTest {
         MachineViews views = new MachineViews(machine, new HeldViews(() -> 0));
         SharedView view = views.share((Viewable<?>) machine);
         view.hold(() -> events.add("reader cancelled"));
-        view.enter();
+        assertThat(view.enter()).isTrue();
         ClosingMachines closing = new ClosingMachines();
 
         closing.close(group, views, () -> events.add("machine closed"));

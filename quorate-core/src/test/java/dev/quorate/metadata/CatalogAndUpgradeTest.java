@@ -147,6 +147,6 @@ class CatalogAndUpgradeTest {
 
     private static TopologyChange upgraded(long id, int newest) {
         return new TopologyChange.Rejoin(
-                node(id).withIncarnation(1).withWire(new WireRange(1, newest)));
+                node(id).withIncarnation(1).withWire(new VersionRange(1, newest)));
     }
 }

@@ -143,7 +143,7 @@ class FoundingTest {
     void theLargestFoundingFitsIntoAnEntry() {
         List<NodeInfo> nodes =
                 nodes(ClusterTopology.NODES_MAX).stream()
-                        .map(node -> node.withWire(new WireRange(1, 3)))
+                        .map(node -> node.withWire(new VersionRange(1, 3)))
                         .toList();
         MetadataEntry.Batch batch = Founding.batch(CLUSTER, nodes, Founding.GROUPS_MAX, 5);
         MetadataState state = applied(MetadataState.EMPTY, batch);
@@ -171,7 +171,7 @@ class FoundingTest {
         assertThatThrownBy(() ->
                         Founding.batch(
                                 CLUSTER,
-                                List.of(node(1), node(2).withWire(new WireRange(2, 3))),
+                                List.of(node(1), node(2).withWire(new VersionRange(2, 3))),
                                 1,
                                 1))
                 .hasMessageStartingWith("the founders have no common version");

@@ -16,7 +16,9 @@ class LeftoversTest {
                     MetadataState.EMPTY,
                     Founding.batch(
                             Samples.CLUSTER,
-                            List.of(Samples.node(1).withWire(new WireRange(1, ClusterVersion.V4))),
+                            List.of(
+                                    Samples.node(1)
+                                            .withWire(new VersionRange(1, ClusterVersion.V4))),
                             1,
                             1));
 

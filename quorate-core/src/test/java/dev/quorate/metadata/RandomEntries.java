@@ -409,8 +409,8 @@ final class RandomEntries {
         return node == null ? 0 : node.incarnation();
     }
 
-    private WireRange wire() {
-        return new WireRange(0, 3 + random.nextInt(3));
+    private VersionRange wire() {
+        return new VersionRange(0, 3 + random.nextInt(3));
     }
 
     private CaCertificate ca() {

@@ -112,7 +112,7 @@ public final class Samples {
         NodeInfo info =
                 node(7).withLabels(labels)
                         .withPin(pin(7))
-                        .withWire(new WireRange(1, 3))
+                        .withWire(new VersionRange(1, 3))
                         .withIncarnation(5);
         Map<String, MetadataEntry> kinds = new LinkedHashMap<>();
         kinds.put("catalog-ddl", ddl("create"));

@@ -36,7 +36,7 @@ class ServiceVersionsTest {
                                 .topology()
                                 .node(n(node))
                                 .withIncarnation(boot)
-                                .withWire(new WireRange(1, ClusterVersion.LATEST))));
+                                .withWire(new VersionRange(1, ClusterVersion.LATEST))));
     }
 
     private ServiceVersions versions() {
@@ -110,7 +110,7 @@ class ServiceVersionsTest {
                                 .topology()
                                 .node(n(2))
                                 .withIncarnation(2)
-                                .withWire(new WireRange(1, ClusterVersion.LATEST + 1))));
+                                .withWire(new VersionRange(1, ClusterVersion.LATEST + 1))));
         assertThat(Upgrade.olderNodes(state.view())).containsExactly(n(1), n(3));
     }
 }

@@ -12,7 +12,7 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.VShardMove;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
@@ -36,7 +36,7 @@ class LayoutTest {
 
     private static World founded(int nodes, int version) {
         List<NodeInfo> infos = World.infos(nodes);
-        infos.replaceAll(node -> node.withWire(new WireRange(1, version)));
+        infos.replaceAll(node -> node.withWire(new VersionRange(1, version)));
         MetadataEntry.Batch spread =
                 Founding.withFirstVersion(Founding.batch(new ClusterId(1, 2), infos, 16, 3), infos);
         World world = new World(Founding.compact(spread, infos), 3, PlacementOptions.DEFAULT);
@@ -166,7 +166,7 @@ class LayoutTest {
         world.apply(
                 new TopologyChange.Join(
                         NodeInfo.joining(new NodeId(id), "h" + id + ":1", "")
-                                .withWire(new WireRange(1, ClusterVersion.V7))
+                                .withWire(new VersionRange(1, ClusterVersion.V7))
                                 .withState(NodeState.LEARNER)));
         world.converge();
     }

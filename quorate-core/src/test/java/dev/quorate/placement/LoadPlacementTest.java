@@ -11,7 +11,7 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.RoutingChange;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.VShardMoves;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.placement.PlacementStep.Reason;
 import dev.quorate.placement.Rebalancer.Shift;
 import dev.quorate.types.GroupId;
@@ -70,7 +70,7 @@ class LoadPlacementTest {
 
     private static World balanced(int nodes) {
         List<NodeInfo> infos = World.infos(nodes);
-        infos.replaceAll(node -> node.withWire(new WireRange(1, Decision.VERSION)));
+        infos.replaceAll(node -> node.withWire(new VersionRange(1, Decision.VERSION)));
         World world =
                 new World(infos, Math.max(2, nodes), Math.min(3, nodes), PlacementOptions.DEFAULT);
         world.converge();

@@ -10,7 +10,7 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.RoutingChange;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.placement.PlacementStep.Reason;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -416,7 +416,7 @@ class PlacementTest {
                         World.infos(1)
                                 .getFirst()
                                 .withIncarnation(1)
-                                .withWire(new WireRange(1, 2))));
+                                .withWire(new VersionRange(1, 2))));
         assertThat(world.plan())
                 .extracting(PlacementStep::reason)
                 .doesNotContain(Reason.BALANCE, Reason.SPREAD);
@@ -431,7 +431,7 @@ class PlacementTest {
                         World.infos(1)
                                 .getFirst()
                                 .withIncarnation(1)
-                                .withWire(new WireRange(1, 2))));
+                                .withWire(new VersionRange(1, 2))));
         world.lost.add(n(5));
 
         // when, then

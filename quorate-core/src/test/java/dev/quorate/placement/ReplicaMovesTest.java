@@ -14,7 +14,7 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.RoutingChange;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
@@ -36,7 +36,7 @@ class ReplicaMovesTest {
 
     /// The preferred leader of g1 leaves, and its replicas of g0 and g1 begin to move.
     private void begin(int replicas, int version) {
-        WireRange wire = new WireRange(1, version);
+        VersionRange wire = new VersionRange(1, version);
         world =
                 new World(
                         World.infos(3).stream().map(node -> node.withWire(wire)).toList(),

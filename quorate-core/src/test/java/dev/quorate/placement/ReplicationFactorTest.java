@@ -8,7 +8,7 @@ import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataState;
 import dev.quorate.metadata.NodeInfo;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.NodeId;
@@ -24,7 +24,7 @@ class ReplicationFactorTest {
                 LongStream.rangeClosed(1, 3)
                         .mapToObj(id ->
                                 NodeInfo.joining(new NodeId(id), "host" + id + ":1", "")
-                                        .withWire(new WireRange(1, ClusterVersion.LATEST)))
+                                        .withWire(new VersionRange(1, ClusterVersion.LATEST)))
                         .toList();
         apply(Founding.batch(new ClusterId(1, 2), founders, 2, 1));
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.metadata.Decision;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.NodeInfo;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.placement.Rebalancer.Shift;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -32,7 +32,7 @@ class SizeBalanceTest {
 
     private static World world(int groups) {
         List<NodeInfo> infos = World.infos(3);
-        infos.replaceAll(node -> node.withWire(new WireRange(1, Decision.VERSION)));
+        infos.replaceAll(node -> node.withWire(new VersionRange(1, Decision.VERSION)));
         World world = new World(infos, groups, 3, PlacementOptions.DEFAULT);
         world.converge();
         return world;

@@ -6,7 +6,7 @@ import dev.quorate.entities.machine.TestedValues;
 import dev.quorate.entity.Tasks;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.StoredBackup;
-import dev.quorate.node.call.ProgramShapes;
+import dev.quorate.node.call.ProgramSchemas;
 import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.read.ExportRequest;
@@ -38,7 +38,7 @@ final class BackupCheck {
             throw new IllegalArgumentException(backup + " is no backup of entities");
         }
         try (HostedEntities host = program.inMemory()) {
-            TestedLog.refuse(new ProgramShapes(host).refusalOfBackup(manifest.shapes()));
+            TestedLog.refuse(new ProgramSchemas(host).refusalOfBackup(manifest.shapes()));
         }
         List<String> failures = new ArrayList<>();
         for (VShardId vshard : VShardId.all()) {
@@ -53,6 +53,6 @@ final class BackupCheck {
                 }
             }
         }
-        TestedLog.refuse(ProgramShapes.sentence("the backup has", failures));
+        TestedLog.refuse(ProgramSchemas.sentence("the backup has", failures));
     }
 }

@@ -18,7 +18,7 @@ import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.call.EntityCall;
 import dev.quorate.node.call.ProgramRecord;
-import dev.quorate.node.call.ProgramShapes;
+import dev.quorate.node.call.ProgramSchemas;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.io.ByteArrayInputStream;
@@ -36,7 +36,7 @@ final class TestedLog implements TestedOutbox.Log {
     final TestedOutbox outbox;
     final List<Throwable> failures = new ArrayList<>();
     private final SampleStore samples;
-    private final ProgramShapes shapes;
+    private final ProgramSchemas shapes;
 
     /// The digests of the programs that have had these rows.
     private final Set<Long> programs = new HashSet<>();
@@ -53,7 +53,7 @@ final class TestedLog implements TestedOutbox.Log {
     private TestedLog(HostedEntities host, long startMicros, @Nullable TestedLog former) {
         this.host = host;
         samples = former == null ? SampleStore.onHeap() : former.samples;
-        shapes = new ProgramShapes(host);
+        shapes = new ProgramSchemas(host);
         programs.add(shapes.digest());
         host.keepSamplesIn(samples);
         machine = host.open(new GroupId(1));
@@ -95,7 +95,7 @@ final class TestedLog implements TestedOutbox.Log {
                                                 "entity %s requires the backfill %s: call backfill() first"
                                                         .formatted(name, one))));
         refuse(
-                ProgramShapes.sentence(
+                ProgramSchemas.sentence(
                         "the tester stores",
                         all.isEmpty() ? next.differencesInSamples(hasRun) : all));
         deployed.programs.addAll(programs);

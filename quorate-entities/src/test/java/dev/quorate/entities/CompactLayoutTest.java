@@ -62,10 +62,10 @@ class CompactLayoutTest {
             addToAll(node, 2);
 
             node.vshards().constrain(created, "node!=9");
-            assertThatThrownBy(() -> node.vshards().compact(node.load()))
+            assertThatThrownBy(() -> node.vshards().compact(node.internal().load()))
                     .hasMessageContaining("different constraints");
             node.vshards().constrain(created, "");
-            node.vshards().compact(node.load());
+            node.vshards().compact(node.internal().load());
             addToAll(node, 3);
             await().atMost(Duration.ofMinutes(2)).until(() -> groupsInUse(node) == 1);
         }

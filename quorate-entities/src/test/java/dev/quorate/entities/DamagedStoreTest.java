@@ -78,7 +78,7 @@ class DamagedStoreTest {
             var _ = node.entity(BOOK, "a").askAsync(new Put(10, ""));
             await().atMost(Duration.ofMinutes(1))
                     .until(() ->
-                            node.health().problems(Duration.ZERO).problems().stream()
+                            node.internal().health().problems(Duration.ZERO).problems().stream()
                                     .anyMatch(one ->
                                             one.kind() == Problem.Kind.REPLICA_STOPPED
                                                     && one.sentence().contains("damaged data")));
@@ -87,7 +87,7 @@ class DamagedStoreTest {
     }
 
     private static void requireDamage(Quorate node) {
-        assertThat(node.health().problems(Duration.ZERO).problems())
+        assertThat(node.internal().health().problems(Duration.ZERO).problems())
                 .noneMatch(one -> one.kind() == Problem.Kind.APPLICATION_FAILED)
                 .anyMatch(one ->
                         one.kind() == Problem.Kind.DATA_DAMAGED

@@ -200,7 +200,7 @@ class EntityQueriesTest {
     private void awaitProblem(Problem.Kind kind, String part) {
         await().atMost(LIMIT)
                 .until(() ->
-                        node.health().problems(Duration.ZERO).problems().stream()
+                        node.internal().health().problems(Duration.ZERO).problems().stream()
                                 .anyMatch(one ->
                                         one.kind() == kind && one.sentence().contains(part)));
     }

@@ -102,7 +102,7 @@ final class Tickets implements AutoCloseable {
     }
 
     List<Problem> problems() {
-        return node.health().problems(Duration.ZERO).problems();
+        return node.internal().health().problems(Duration.ZERO).problems();
     }
 
     void write(Map<String, Put> writes) {

@@ -79,7 +79,7 @@ class UnreadableRowsTest {
                         directory, Entities.of(CHECKED).with(TABLE.indexed("subject")))) {
             await().atMost(LIMIT)
                     .until(() ->
-                            node.entityClient().localTables().indexes().stream()
+                            node.internal().entityClient().localTables().indexes().stream()
                                     .allMatch(one -> one.progress() == 1));
             requireFailure(node);
         }

@@ -3,6 +3,7 @@ package dev.quorate.kvsim;
 import dev.quorate.kvsim.archive.ArchiveRun;
 import dev.quorate.kvsim.archive.ExpiryRun;
 import dev.quorate.kvsim.archive.SimBank;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.raft.RaftConfig;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;
@@ -66,7 +67,7 @@ public enum ArchiveScenario implements CountingScenario {
                                         Faults.NONE,
                                         Faults.crashes(random),
                                         Faults.partitions(random)))
-                        : StoreScenario.drawFaults(random);
+                        : StoreDraws.drawFaults(random);
         cluster.create(
                 bank,
                 config,

@@ -7,7 +7,7 @@ import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.Disaster;
 import dev.quorate.kvsim.cluster.MoveOperator;
 import dev.quorate.kvsim.cluster.SimArchive;
-import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.recovery.Survivors;
 import dev.quorate.sim.Faults;
@@ -48,7 +48,7 @@ public enum BankScenario implements CountingScenario {
         cluster.create(
                 bank,
                 sizes.config(bank.random),
-                isCalm ? Faults.NONE : StoreScenario.drawFaults(bank.random),
+                isCalm ? Faults.NONE : StoreDraws.drawFaults(bank.random),
                 SECONDS,
                 cluster.drawBuild());
         return bank.play("the bank", () -> run(bank, isCalm));
@@ -160,7 +160,7 @@ public enum BankScenario implements CountingScenario {
                 ClusterRest.LIMIT,
                 () -> rest.unfinished().isEmpty() ? rest.locks() : rest.unfinished());
         Map<String, Long> balances = new TreeMap<>();
-        CommandMix.VSHARDS.forEach(vshard ->
+        StoreDraws.VSHARDS.forEach(vshard ->
                 balances.putAll(SimBank.balances(rest.owners(vshard).getFirst(), vshard)));
         return balances;
     }

@@ -12,6 +12,7 @@ import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.MoveOperator;
 import dev.quorate.kvsim.cluster.SimProgram;
 import dev.quorate.kvsim.cluster.SimSocket;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.entities.SimEntities;
 import dev.quorate.kvsim.services.NumberLists;
 import dev.quorate.kvsim.services.SimService;
@@ -114,7 +115,7 @@ public enum ClientScenario implements CountingScenario {
             cluster.create(
                     program,
                     config,
-                    isCalm ? Faults.NONE : StoreScenario.drawFaults(random),
+                    isCalm ? Faults.NONE : StoreDraws.drawFaults(random),
                     SECONDS,
                     scenario == CLIENTS || scenario == CLIENTS_RESTART
                             ? cluster.drawBuild()

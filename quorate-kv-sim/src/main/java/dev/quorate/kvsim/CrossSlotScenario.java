@@ -3,6 +3,7 @@ package dev.quorate.kvsim;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.MoveOperator;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoredRows;
 import dev.quorate.kvsim.plainport.CrossSlotStore;
 import dev.quorate.metadata.GroupInfo;
@@ -56,7 +57,7 @@ public enum CrossSlotScenario implements CountingScenario {
         cluster.create(
                 store,
                 config(store.random),
-                isCalm ? Faults.NONE : StoreScenario.drawFaults(store.random),
+                isCalm ? Faults.NONE : StoreDraws.drawFaults(store.random),
                 1,
                 cluster.drawBuild());
         return store.play("the store", () -> run(store));

@@ -6,8 +6,10 @@ import dev.quorate.entity.EntityType;
 import dev.quorate.entity.RetryLater;
 import dev.quorate.entity.RetryPolicy;
 import dev.quorate.entity.Task;
+import dev.quorate.entity.TaskDefinition;
 import dev.quorate.entity.TaskHandler;
 import dev.quorate.entity.Tasks;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.entities.SimEntities;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
@@ -171,7 +173,7 @@ public final class EntitySimulation {
 
     private static Tasks unreliable(Tasks own, SimEntities program, Scheduler scheduler) {
         Tasks all = Tasks.of();
-        for (Tasks.Definition one : own.byName().values()) {
+        for (TaskDefinition one : own.byName().values()) {
             all =
                     all.on(
                                     one.type(),
@@ -239,10 +241,7 @@ public final class EntitySimulation {
             program.keepSamples();
             program.tasks = scheduler -> unreliable(own.tasks(), program, scheduler);
             program.start(
-                    StoreScenario.STORE_CALM
-                            .config(program.random)
-                            .withRoomForServices()
-                            .withLargeSegments(),
+                    StoreDraws.calmConfig(program.random).withRoomForServices().withLargeSegments(),
                     3);
             program.load(own::next);
             if (program.hasOldNodes()) {

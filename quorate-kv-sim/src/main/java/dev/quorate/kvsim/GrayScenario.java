@@ -2,7 +2,7 @@ package dev.quorate.kvsim;
 
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.MoveOperator;
-import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.redis.RedisCall;
 import dev.quorate.kvsim.store.BackupOperator;
 import dev.quorate.kvsim.store.FinalChecks;
@@ -199,7 +199,7 @@ public enum GrayScenario implements CountingScenario {
         ///
         /// @param open has a line for each write until it has succeeded
         void write(NodeId node, List<String> open) {
-            for (VShardId vshard : CommandMix.VSHARDS) {
+            for (VShardId vshard : StoreDraws.VSHARDS) {
                 String name = vshard + " through " + node;
                 open.add(name);
                 store.newClientOf(node)

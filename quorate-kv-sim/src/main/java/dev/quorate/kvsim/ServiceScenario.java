@@ -3,7 +3,7 @@ package dev.quorate.kvsim;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.Disaster;
 import dev.quorate.kvsim.cluster.MoveOperator;
-import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.services.NumberLists;
 import dev.quorate.kvsim.services.RecoveredService;
 import dev.quorate.kvsim.services.ServiceBackups;
@@ -40,7 +40,7 @@ public enum ServiceScenario implements CountingScenario {
         cluster.create(
                 service,
                 sizes.config(service.random),
-                StoreScenario.drawFaults(service.random),
+                StoreDraws.drawFaults(service.random),
                 SECONDS,
                 cluster.drawBuild());
         return service.play("the service", () -> run(service));
@@ -79,7 +79,7 @@ public enum ServiceScenario implements CountingScenario {
         service.stop();
         service.cluster.simulation().heal();
         rest.await();
-        for (VShardId vshard : CommandMix.VSHARDS) {
+        for (VShardId vshard : StoreDraws.VSHARDS) {
             rest.owners(vshard)
                     .forEach(replica ->
                             service.requireWrites(

@@ -1,18 +1,15 @@
 package dev.quorate.kvsim;
 
-import dev.quorate.core.NodeConfig;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.Disaster;
 import dev.quorate.kvsim.cluster.MoveChecks;
 import dev.quorate.kvsim.cluster.MoveOperator;
-import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.store.BackupOperator;
 import dev.quorate.kvsim.store.FinalChecks;
 import dev.quorate.kvsim.store.ProblemChecks;
 import dev.quorate.kvsim.store.RecoveredStore;
 import dev.quorate.kvsim.store.SimStore;
-import dev.quorate.raft.RaftConfig;
-import dev.quorate.sim.FaultKind;
 import dev.quorate.sim.Faults;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimCluster;
@@ -47,10 +44,6 @@ public enum StoreScenario implements CountingScenario {
     STORE_PAGES;
 
     private static final int SECONDS = 2;
-
-    /// Faults of clocks and lost data are left to the scenarios of Raft.
-    private static final List<FaultKind> LEFT_OUT =
-            List.of(FaultKind.CLOCK_JUMP, FaultKind.SUSPEND, FaultKind.LOST_STATE);
 
     @Override
     public String label() {
@@ -133,20 +126,7 @@ public enum StoreScenario implements CountingScenario {
         if (this == STORE_CALM) {
             return Faults.NONE;
         }
-        return drawFaults(random);
-    }
-
-    public static Faults drawFaults(Prng random) {
-        Faults faults =
-                random.pick(
-                        List.of(
-                                Faults.NONE.with(FaultKind.GONE_BACK, 0.3),
-                                Faults.crashes(random),
-                                Faults.storm(random)));
-        for (FaultKind kind : LEFT_OUT) {
-            faults = faults.with(kind, 0);
-        }
-        return faults.withLossesMax(0);
+        return StoreDraws.drawFaults(random);
     }
 
     public SimConfig config(Prng random) {
@@ -154,25 +134,6 @@ public enum StoreScenario implements CountingScenario {
         int replicas = this == STORE_RECOVER ? random.pick(List.of(1, 2, 3, 3, 3)) : 3;
         // pieces of moves are an eighth of the room for requests
         long requestBytes = this == STORE_CALM ? 16_000 : random.pick(List.of(2_000, 16_000));
-        return new SimConfig(
-                nodes,
-                2 + random.nextInt(2),
-                replicas,
-                new RaftConfig.Timing(Duration.ofMillis(40), Duration.ofMillis(160)),
-                random.chance(0.3)
-                        ? RaftConfig.Limits.DEFAULT.withLog(20, 20)
-                        : RaftConfig.Limits.DEFAULT,
-                new NodeConfig.NodeLimits(
-                        4096, 4096, 1 << 20, 1_000, requestBytes, 500_000_000L, 1_000),
-                new SimConfig.Shell(
-                        256 << 10,
-                        256,
-                        10_000,
-                        Duration.ofMillis(random.pick(List.of(20, 100, 1_000))),
-                        Duration.ofMillis(1)),
-                new SimConfig.Load(
-                        1 + random.nextInt(3),
-                        CommandMix.VSHARDS.size(),
-                        Duration.ofMillis(random.pick(List.of(40, 100, 200)))));
+        return StoreDraws.config(random, nodes, replicas, requestBytes);
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorate.kv;
 
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.command.KeyChange;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.QueryCodec;

@@ -8,7 +8,7 @@ import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.client.SlowLog;
 import dev.quorate.listener.server.ListenerServer;
 import dev.quorate.listener.topology.ListenerRole;
-import dev.quorate.node.Cluster;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.remote.RemoteCalls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -30,18 +30,19 @@ public final class KvServer implements AutoCloseable {
     /// Starts the listeners and serves `cluster`.
     ///
     /// @throws IOException if an address cannot be bound
-    public static KvServer start(Cluster cluster, ListenerOptions requested) throws IOException {
+    public static KvServer start(ServedCluster cluster, ListenerOptions requested)
+            throws IOException {
         return start(cluster, requested, RemoteCalls.of(cluster));
     }
 
     /// Starts the listeners, with the given calls for the commands `Q.*`.
     public static KvServer start(
-            Cluster cluster, ListenerOptions requested, @Nullable RemoteCalls remote)
+            ServedCluster cluster, ListenerOptions requested, @Nullable RemoteCalls remote)
             throws IOException {
         ListenerOptions options = ListenerServer.withinDescriptors(requested);
         StoreClients clients = new StoreClients(cluster, options, remote);
         // the dispatcher's callbacks never block
-        Cluster direct = cluster.completingOn(Runnable::run);
+        ServedCluster direct = cluster.completingOn(Runnable::run);
         return new KvServer(
                 clients,
                 ListenerServer.start(

@@ -3,8 +3,8 @@ package dev.quorate.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.command.Expiry;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;

@@ -47,12 +47,14 @@ public final class QuorateListener implements AutoCloseable {
             throw new ConfigRefused(
                     "this node has no address for clients: set redis.listen or redis.plain");
         }
-        ClientRegistry clients = new ClientRegistry(node, options);
+        ClientRegistry clients = new ClientRegistry(node.internal(), options);
         ListenerServer server =
                 ListenerServer.start(
                         options,
                         clients,
-                        port -> ClientInitializer.withoutStore(node, options, clients, port));
+                        port ->
+                                ClientInitializer.withoutStore(
+                                        node.internal(), options, clients, port));
         LOG.info(
                 "Client listener started on {}:{}",
                 server.address().getHostString(),

@@ -1,10 +1,8 @@
 package dev.quorate.entity;
 
-import dev.quorate.types.Bytes;
+import dev.quorate.node.json.InputLimits;
 import dev.quorate.types.Limits;
-import dev.quorate.types.Unicode;
 import java.time.Duration;
-import java.time.Instant;
 
 /// The limits of entities. They count bytes, and never time, so all replicas agree (rule K5).
 public final class EntityLimits {
@@ -43,50 +41,10 @@ public final class EntityLimits {
     public static final Duration DELAY_MAX = Duration.ofDays(36_525);
 
     /// Most digits of a number in a message or query, and its largest scale in either direction.
-    public static final int NUMBER_DIGITS = 1_000;
+    public static final int NUMBER_DIGITS = InputLimits.NUMBER_DIGITS;
 
     /// Most keys with the same hash code in one set or map of a client's message.
-    public static final int EQUAL_HASH_CODES = 1_000;
+    public static final int EQUAL_HASH_CODES = InputLimits.EQUAL_HASH_CODES;
 
     private EntityLimits() {}
-
-    /// Refuses something that is too large.
-    ///
-    /// @hidden
-    public static Bytes require(Bytes encoded, int bytesMax, String what) {
-        if (encoded.length() > bytesMax) {
-            throw new EntityException(
-                    EntityException.Kind.TOO_LARGE,
-                    what
-                            + " has "
-                            + encoded.length()
-                            + " bytes, and the limit is "
-                            + bytesMax
-                            + ": make it smaller, or divide it");
-        }
-        return encoded;
-    }
-
-    /// Refuses a key that is too long, or that UTF-8 would turn into another one.
-    ///
-    /// @hidden
-    public static Bytes requireKey(String key, String what) {
-        Bytes encoded = require(Bytes.utf8(key), KEY_BYTES, what);
-        if (!Unicode.isValid(key)) {
-            throw new EntityException(
-                    EntityException.Kind.UNSTORABLE,
-                    what + " has half of a surrogate pair: use valid Unicode");
-        }
-        return encoded;
-    }
-
-    /// Refuses a time that is too far ahead, as milliseconds are when they are taken for seconds.
-    ///
-    /// @hidden
-    public static void requireWithinReach(Instant time, Instant now) {
-        if (time.isAfter(now.plus(DELAY_MAX))) {
-            throw new IllegalArgumentException(
-                    "the time " + time + " is more than 100 years ahead: check its unit");
-        }
-    }
 }

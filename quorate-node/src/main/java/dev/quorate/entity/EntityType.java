@@ -1,7 +1,7 @@
 package dev.quorate.entity;
 
 import dev.quorate.message.Message;
-import dev.quorate.node.json.JsonShapes;
+import dev.quorate.node.json.JsonSchemas;
 import dev.quorate.node.json.ReadBack;
 import dev.quorate.service.Service;
 import dev.quorate.types.Bytes;
@@ -301,7 +301,7 @@ public record EntityType(
 
     /// The declared class of the values.
     public Class<?> valueClass() {
-        Class<?> declared = JsonShapes.classOf(value.codec());
+        Class<?> declared = JsonSchemas.classOf(value.codec());
         return declared == null ? EntityFormats.classOf(initial.get()) : declared;
     }
 }

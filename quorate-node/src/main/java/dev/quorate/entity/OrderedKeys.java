@@ -58,7 +58,7 @@ record OrderedKeys(BiConsumer<Object, BytesWriter> writer, Function<ByteBuffer, 
                     String.class,
                             bytes(
                                     key ->
-                                            EntityLimits.requireKey(
+                                            EntityChecks.requireKey(
                                                     (String) key, "the key of an element"),
                                     Bytes::toUtf8),
                     byte[].class, bytes(key -> Bytes.copyOf((byte[]) key), Bytes::toByteArray));

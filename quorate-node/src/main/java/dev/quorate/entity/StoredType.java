@@ -34,7 +34,7 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
     /// @throws EntityException whose own message is equal on all replicas
     public Bytes encode(@Nullable Object value) {
         try {
-            return EntityLimits.require(codec.encode(value), bytesMax, what);
+            return EntityChecks.require(codec.encode(value), bytesMax, what);
         } catch (RuntimeException failure) {
             throw unstorable(value, failure);
         }
@@ -71,7 +71,7 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
         try {
             return verified(
                     message,
-                    EntityLimits.require(codec.encodeRequest(message), bytesMax, what),
+                    EntityChecks.require(codec.encodeRequest(message), bytesMax, what),
                     /* allowsUntyped= */ false);
         } catch (NumberTooLarge tooLarge) {
             throw new EntityException(

@@ -23,20 +23,9 @@ public final class Tasks {
     private static final int CONCURRENCY_MAX = 1_000;
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
-    private final Map<String, Definition> byName;
+    private final Map<String, TaskDefinition> byName;
     private final Set<String> allowed;
     private final Set<String> retired;
-
-    /// One class of tasks.
-    ///
-    /// @param name stored with each task: the simple name of the class, or its alias
-    /// @hidden
-    public record Definition(
-            String name,
-            Class<?> type,
-            int concurrency,
-            Duration timeout,
-            TaskHandler<Object> handler) {}
 
     private record Configured(
             TaskHandler<Object> code,
@@ -54,7 +43,7 @@ public final class Tasks {
         }
     }
 
-    private Tasks(Map<String, Definition> byName, Set<String> allowed, Set<String> retired) {
+    private Tasks(Map<String, TaskDefinition> byName, Set<String> allowed, Set<String> retired) {
         this.retired = retired;
         this.allowed = allowed;
         this.byName = Collections.unmodifiableMap(byName);
@@ -87,8 +76,8 @@ public final class Tasks {
                     "the task %s needs a concurrency from 1 to %d, and a positive timeout of at most a year"
                             .formatted(type.getSimpleName(), CONCURRENCY_MAX));
         }
-        Definition added =
-                new Definition(
+        TaskDefinition added =
+                new TaskDefinition(
                         type.getSimpleName(),
                         type,
                         concurrency,
@@ -124,9 +113,9 @@ public final class Tasks {
 
     /// Keeps the stored name of a task whose class was renamed. It follows the class's handler.
     public Tasks alias(Class<?> type, String formerName) {
-        Definition old = definitionOf(type);
-        Definition renamed =
-                new Definition(
+        TaskDefinition old = definitionOf(type);
+        TaskDefinition renamed =
+                new TaskDefinition(
                         EntityType.requireName(formerName),
                         type,
                         old.concurrency(),
@@ -144,12 +133,12 @@ public final class Tasks {
     ///
     /// @hidden
     public Tasks without(Class<?> type) {
-        Map<String, Definition> all = new TreeMap<>(byName);
+        Map<String, TaskDefinition> all = new TreeMap<>(byName);
         all.values().removeIf(one -> one.type().equals(type));
         return new Tasks(all, allowed, retired);
     }
 
-    private Definition definitionOf(Class<?> type) {
+    private TaskDefinition definitionOf(Class<?> type) {
         return byName.values().stream()
                 .filter(one -> one.type().equals(type))
                 .findFirst()
@@ -160,11 +149,11 @@ public final class Tasks {
     }
 
     private Tasks configure(Class<?> type, UnaryOperator<TaskHandler<Object>> change) {
-        Definition old = definitionOf(type);
-        Map<String, Definition> all = new TreeMap<>(byName);
+        TaskDefinition old = definitionOf(type);
+        Map<String, TaskDefinition> all = new TreeMap<>(byName);
         all.put(
                 old.name(),
-                new Definition(
+                new TaskDefinition(
                         old.name(),
                         type,
                         old.concurrency(),
@@ -175,7 +164,7 @@ public final class Tasks {
 
     /// These handlers and further ones.
     public Tasks and(Tasks further) {
-        Map<String, Definition> all = new TreeMap<>(byName);
+        Map<String, TaskDefinition> all = new TreeMap<>(byName);
         further.byName.forEach((name, added) -> {
             if (all.put(name, added) != null) {
                 throw new IllegalArgumentException(
@@ -215,7 +204,7 @@ public final class Tasks {
     /// The classes by name.
     ///
     /// @hidden
-    public Map<String, Definition> byName() {
+    public Map<String, TaskDefinition> byName() {
         return byName;
     }
 }

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 /// operation sends its steps to all groups at once, so that its cost follows the number of steps,
 /// not their round trips.
 ///
-/// Methods block, and throw [WholeState.Failed] if a group does not reply. One thread owns it.
+/// Methods block, and throw [BackupCut.Failed] if a group does not reply. One thread owns it.
 ///
 /// @hidden
 public final class ClosedShards {
@@ -115,8 +115,8 @@ public final class ClosedShards {
     }
 
     /// The failure for a vShard that refuses a step of this attempt.
-    public static WholeState.Failed takenOver(VShardId vshard) {
-        return new WholeState.Failed(
+    public static BackupCut.Failed takenOver(VShardId vshard) {
+        return new BackupCut.Failed(
                 vshard
                         + " takes no more data: the restore was cancelled, or another node has"
                         + " continued it");

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and replaces the [ClosedState] in group 0. Methods block, and throw [WholeState.Failed] if
+/// Reads and replaces the [ClosedState] in group 0. Methods block, and throw [BackupCut.Failed] if
 /// group 0 refuses or does not reply. Thread-safe.
 ///
 /// @hidden
@@ -39,7 +39,7 @@ public final class ClosedStates {
     /// The current metadata. It is never that of a halted replica.
     public MetadataView confirmedView() {
         if (!zero.confirmOwnReplica(REQUEST)) {
-            throw new WholeState.Failed("the metadata (group 0) does not reply; try again");
+            throw new BackupCut.Failed("the metadata (group 0) does not reply; try again");
         }
         return zero.view();
     }
@@ -58,7 +58,7 @@ public final class ClosedStates {
             @Nullable ClosedState before, @Nullable ClosedState after, List<MetadataEntry> with) {
         RegistryValue stored = confirmedView().registry().value(ClosedState.KEY);
         if (!Objects.equals(ClosedState.of(stored), before)) {
-            throw new WholeState.Failed(
+            throw new BackupCut.Failed(
                     "another node or command has changed the role of the cluster meanwhile");
         }
         long expected = stored == null ? RegistryChange.ABSENT : stored.changedIndex();
@@ -81,9 +81,9 @@ public final class ClosedStates {
     static long commit(GroupZero zero, MetadataEntry entry) {
         return switch (zero.propose(entry)) {
             case Outcome.Applied applied -> applied.at().index();
-            case Outcome.Rejected refused -> throw new WholeState.Failed(refused.sentence());
+            case Outcome.Rejected refused -> throw new BackupCut.Failed(refused.sentence());
             case Outcome.Unknown(String why) ->
-                    throw new WholeState.Failed(
+                    throw new BackupCut.Failed(
                             "the metadata (group 0) does not answer, so repeat the command: "
                                     + why);
         };

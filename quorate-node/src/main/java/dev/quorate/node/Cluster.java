@@ -1,8 +1,6 @@
 package dev.quorate.node;
 
 import dev.quorate.api.ClusterRole;
-import dev.quorate.metadata.ClosedState;
-import dev.quorate.node.call.RemoteParts;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
@@ -27,43 +25,8 @@ public interface Cluster {
     /// if they are not.
     @Nullable String growthRefusal(VShardId vshard);
 
-    /// Why this node has been unable to serve for seconds, while other nodes may be able to; empty
-    /// otherwise. Does not block.
-    ///
-    /// @hidden
-    String whyClientsLeave();
-
-    /// Why the cluster serves no clients; null if it does. Does not block.
-    ///
-    /// @hidden
-    @Nullable ClosedState closed();
-
     /// Whether the cluster serves clients, as far as this node has seen. Does not block.
-    default ClusterRole role() {
-        ClosedState closed = closed();
-        return closed == null ? ClusterRole.ACTIVE : closed.role();
-    }
-
-    /// Whether the cluster is open, and has neither an archive, a source, nor a written entity or
-    /// service. So is one that is about to become a standby.
-    ///
-    /// @hidden
-    boolean isNew();
-
-    /// The id of the cluster whose standby this one is, or was until its promotion; empty for none.
-    ///
-    /// @hidden
-    String source();
-
-    /// Time and timers for code that retries requests to this cluster.
-    default Scheduler scheduler() {
-        return Scheduler.system();
-    }
-
-    /// This node's wall clock, corrected by those of the others, in microseconds since the epoch.
-    ///
-    /// @hidden
-    long clusterMicros();
+    ClusterRole role();
 
     /// Shards of the whole cluster.
     Shards shards();
@@ -73,11 +36,6 @@ public interface Cluster {
 
     /// Queries over many vShards; null if this is no node.
     @Nullable Queries queries();
-
-    /// What a listener needs for the calls of clients; null if this is no node.
-    ///
-    /// @hidden
-    @Nullable RemoteParts remoteParts();
 
     /// The same cluster, with futures that complete on `executor` instead of virtual threads.
     ///

@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// A node whose calls on vShards complete on another executor.
-record ClusterOnExecutor(Quorate node, Shards shards) implements Cluster {
+record ClusterOnExecutor(AssembledNode node, Shards shards) implements ServedCluster {
     @Override
     public ClusterView view() {
         return node.view();
@@ -72,7 +72,7 @@ record ClusterOnExecutor(Quorate node, Shards shards) implements Cluster {
     }
 
     @Override
-    public Cluster completingOn(Executor another) {
+    public ServedCluster completingOn(Executor another) {
         return node.completingOn(another);
     }
 }

@@ -1,11 +1,11 @@
 package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityChecks;
 import dev.quorate.entity.EntityException;
-import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.wire.BackfillReport;
@@ -23,7 +23,7 @@ import dev.quorate.node.call.EntityCall;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.Outcomes;
 import dev.quorate.node.call.ProgramRecord;
-import dev.quorate.node.call.ProgramShapes;
+import dev.quorate.node.call.ProgramSchemas;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.query.ScanOperation;
 import dev.quorate.types.Bytes;
@@ -54,14 +54,14 @@ public final class EntityClient {
     private static final int DELETING_MAX = 250;
     private static final int ROUNDS_MAX = 4;
 
-    final Cluster cluster;
+    final ServedCluster cluster;
     final ClientNode node;
     final Session session;
 
     private final GroupZero zero;
     private final @Nullable OutboxHost outbox;
 
-    EntityClient(Cluster cluster, ClientNode node, Session session, GroupZero zero) {
+    EntityClient(ServedCluster cluster, ClientNode node, Session session, GroupZero zero) {
         this.zero = zero;
         this.cluster = cluster;
         this.node = node;
@@ -102,7 +102,7 @@ public final class EntityClient {
     /// An entity as JSON, with at most so many elements of each collection.
     public String show(String type, String key, int elementsMax) {
         EntityType hosted = EntityCall.hosted(node.machines(), type);
-        EntityLimits.requireKey(key, "the key of an entity");
+        EntityChecks.requireKey(key, "the key of an entity");
         Outcome outcome =
                 await(
                         read(
@@ -118,7 +118,7 @@ public final class EntityClient {
     ///
     /// @return whether it existed
     public boolean delete(String type, String key) {
-        EntityLimits.requireKey(key, "the key of an entity");
+        EntityChecks.requireKey(key, "the key of an entity");
         return await(deleteAsync(type, key, ""), Shards.DEFAULT_DEADLINE);
     }
 
@@ -147,7 +147,7 @@ public final class EntityClient {
 
     /// Removes some of what belongs to a retired type: its entities, its idempotency keys, what
     /// waits in its outboxes, and the messages to it. If nothing is left, the cluster forgets its
-    /// shape.
+    /// schema.
     ///
     /// @throws IllegalArgumentException if a node hosts the type
     public Deleted deletePartOf(String type) {
@@ -163,8 +163,8 @@ public final class EntityClient {
         for (int round = 1; others > 0 && round < ROUNDS_MAX; round++) {
             others = deleteOthers(type);
         }
-        if (entities + others == 0 && ProgramShapes.isStored(zero.view(), type)) {
-            Bytes entry = MetadataCodec.encode(ProgramShapes.removal(zero.view(), type));
+        if (entities + others == 0 && ProgramSchemas.isStored(zero.view(), type)) {
+            Bytes entry = MetadataCodec.encode(ProgramSchemas.removal(zero.view(), type));
             var _ =
                     Outcomes.applied(
                             await(

@@ -12,9 +12,9 @@ import dev.quorate.node.address.Addresses;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.SettingKey;
-import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.FoundingTicket;
 import dev.quorate.node.directory.KnownPeer;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.placement.ReplicationFactor;
@@ -277,7 +277,7 @@ public final class Founders {
                 founder.redis(),
                 addresses,
                 new TreeMap<>(),
-                ClusterCatalog.SUPPORTED,
+                MembershipFile.SUPPORTED,
                 0,
                 UnknownFields.NONE);
     }

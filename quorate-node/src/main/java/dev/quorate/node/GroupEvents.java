@@ -2,7 +2,7 @@ package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.node.boundary.NodeBoundary;
-import dev.quorate.node.call.ServiceUpgrade;
+import dev.quorate.node.call.RolloutGate;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.service.ChangesQuery;
 import dev.quorate.service.WatchQuery;
@@ -12,7 +12,7 @@ import dev.quorate.types.GroupId;
 import java.util.concurrent.CompletableFuture;
 
 /// The events of a service in one group.
-record GroupEvents(Quorate node, GroupId group, String service)
+record GroupEvents(AssembledNode node, GroupId group, String service)
         implements Watch.Source, NodeBoundary.Owner {
     @Override
     public CompletableFuture<Outcome> after(long index, Watch.Replica replica) {
@@ -37,9 +37,9 @@ record GroupEvents(Quorate node, GroupId group, String service)
                         Outcome.Code.NO_SUCH_GROUP,
                         Outcome.Retry.NEVER,
                         group + " was merged into another group: watch that one")
-                : node.serviceUpgrade()
+                : node.rolloutGate()
                         .whenActive(
-                                new ServiceUpgrade.Need(service, 1, /* isWrite= */ false),
+                                new RolloutGate.Need(service, 1, /* isWrite= */ false),
                                 Watch.WAIT,
                                 left ->
                                         node.group(group)

@@ -75,7 +75,7 @@ final class HeldSnapshot {
     /// Waits for the locks.
     ///
     /// @return the group of each vShard; null if the cluster or its machines have no transactions
-    /// @throws WholeState.Failed if they were not granted in time
+    /// @throws BackupCut.Failed if they were not granted in time
     @Nullable List<GroupId> await() {
         try {
             return scheduler.join(owners);
@@ -85,7 +85,7 @@ final class HeldSnapshot {
                     && refused.outcome().code() == Outcome.Code.UNSUPPORTED) {
                 return null;
             }
-            throw new WholeState.Failed(
+            throw new BackupCut.Failed(
                     "the groups could not all be stopped: "
                             + cause.getMessage()
                             + "; see `quorate transactions`, and try again");

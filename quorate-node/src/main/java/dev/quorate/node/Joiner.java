@@ -1,9 +1,9 @@
 package dev.quorate.node;
 
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.JoinMark;
 import dev.quorate.node.directory.KnownPeer;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.transport.EnrolmentReply;
@@ -76,7 +76,7 @@ public final class Joiner {
     public static Joined join(Plan plan) throws IOException {
         NodeDirectory directory = new NodeDirectory(plan.directory());
         JoinToken token = plan.token();
-        ClusterCatalog there = catalogOf(directory, token.cluster());
+        MembershipFile there = catalogOf(directory, token.cluster());
         if (there != null) {
             return new Joined(there.cluster(), there.self());
         }
@@ -84,8 +84,8 @@ public final class Joiner {
         SettingsFile.write(plan.directory(), settings(plan));
         Enrolment.Joined enrolled = Enrolment.join(token, plan.directory(), announcement(plan));
         NodeId self = enrolled.identity().name().node();
-        ClusterCatalog catalog =
-                new ClusterCatalog(
+        MembershipFile catalog =
+                new MembershipFile(
                         token.cluster(), self, 1, peers(plan, enrolled, self), Bytes.EMPTY);
         catalog.save(directory.catalog());
         return new Joined(catalog.cluster(), self);
@@ -112,14 +112,14 @@ public final class Joiner {
         return true;
     }
 
-    private static @Nullable ClusterCatalog catalogOf(NodeDirectory directory, ClusterId wanted) {
+    private static @Nullable MembershipFile catalogOf(NodeDirectory directory, ClusterId wanted) {
         if (Files.exists(directory.left())) {
             throw new StartRefused(directory.whyLeft());
         }
         if (!Files.exists(directory.catalog())) {
             return null;
         }
-        ClusterCatalog catalog = ClusterCatalog.load(directory.catalog());
+        MembershipFile catalog = MembershipFile.load(directory.catalog());
         if (!catalog.cluster().equals(wanted)) {
             throw new StartRefused(
                     directory.root()
@@ -179,8 +179,8 @@ public final class Joiner {
                 plan.redis(),
                 addresses,
                 labels,
-                ClusterCatalog.SUPPORTED.min(),
-                ClusterCatalog.SUPPORTED.max());
+                MembershipFile.SUPPORTED.min(),
+                MembershipFile.SUPPORTED.max());
     }
 
     private static List<KnownPeer> peers(Plan plan, Enrolment.Joined enrolled, NodeId self) {

@@ -14,12 +14,12 @@ import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.Upgrade;
 import dev.quorate.node.boundary.NodeBoundary;
-import dev.quorate.node.call.ServiceUpgrade;
+import dev.quorate.node.call.RolloutGate;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.Settings;
 import dev.quorate.node.coordination.Appliers;
-import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.LeftMark;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.NodeDirectory.Begun;
 import dev.quorate.node.directory.StartRefused;
@@ -106,7 +106,7 @@ final class NodeParts {
     private final Mailbox mailbox = new Mailbox(Mailbox.Bounds.DEFAULT, turns::wake);
     private final TraceLog traces = new TraceLog();
     private final LinkAdapter adapter;
-    private final ClusterCatalog catalog;
+    private final MembershipFile catalog;
     private final ViewTracker view;
     private final MetadataPort port;
     private final Appliers appliers;
@@ -124,7 +124,7 @@ final class NodeParts {
     private final PeerBook peers;
     private final CopyGuard copyGuard;
     private final IdentityWatch identityWatch;
-    private final ServiceUpgrade serviceUpgrade;
+    private final RolloutGate rolloutGate;
     private final ServiceBudget serviceBudget;
     private final @Nullable ClusterSecurity security;
     private final Subsystems subsystems;
@@ -153,8 +153,14 @@ final class NodeParts {
         copyGuard = start.copyGuard();
         identityWatch = start.identityWatch(port);
         NodeRegistration registration = start.registration(catalog, port);
-        NodeCore core = start.core(begun, factory);
-        core.commandVersions(command -> versionOf(factory, command));
+        Optional<ReserveUser> reserve =
+                factory.reserveUser().map(user -> DiskWatcher.guarded(user, boundary.code()));
+        NodeCore core =
+                start.core(
+                        begun,
+                        factory,
+                        command -> reserve.isPresent() && reserve.get().mayGrow(command),
+                        command -> versionOf(factory, command));
 
         journalForces = opened.forces();
         var journalLog = LaneLogger.of(JournalWorker.class);
@@ -163,8 +169,8 @@ final class NodeParts {
         subsystems.handedOver(Subsystem.of("journal", List.of(), STOP_WAIT, journalLane::close));
         Snapshots snapshots = startSnapshots(start, begun, transfer);
         machines = startMachines(start, begun, factory, snapshots);
-        factory.reserveUser().ifPresent(user -> keepReserve(start, core, user));
-        start.guardDeployments(begun, factory, core, machines);
+        reserve.ifPresent(
+                user -> register("disk", start.watchDisk(user, mailbox)::close, "machines"));
         serviceBudget = budgetOf(start.serviceMeter());
         Lane<ForMetadata> metadataLane = startMetadata(snapshots);
         peers = new PeerBook(catalog, start.directory(), port);
@@ -193,7 +199,7 @@ final class NodeParts {
         membership = new Membership(port, view::view);
         security = start.security(catalog, peers, port, this::isHeard);
         watchIdentity(security);
-        serviceUpgrade = startServiceUpgrade(factory);
+        rolloutGate = startRolloutGate(factory);
         startRegistration(registration, begun);
         registerAppliers();
         reporter = reporter();
@@ -227,8 +233,7 @@ final class NodeParts {
                             checked(view.view(), gateway, port),
                             () -> registration.update(port.view()));
         }
-        registration.start(
-                () -> serviceUpgrade.isAnnounced() && port.whyAwaitingArchive().isEmpty());
+        registration.start(() -> rolloutGate.isAnnounced() && port.whyAwaitingArchive().isEmpty());
         register(
                 "registration",
                 registration::close,
@@ -280,12 +285,6 @@ final class NodeParts {
         }
     }
 
-    private void keepReserve(NodeStart start, NodeCore core, ReserveUser user) {
-        ReserveUser guarded = DiskWatcher.guarded(user, boundary.code());
-        core.growingCommands(guarded::mayGrow);
-        register("disk", start.watchDisk(guarded, mailbox)::close, "machines");
-    }
-
     private void registerAppliers() {
         // an applier may itself wait for the node to be ready
         register(
@@ -335,6 +334,9 @@ final class NodeParts {
                         replaced,
                         mailbox,
                         boundary.code());
+        if (NodeStart.hostsServices(factory)) {
+            lanes.saveAtStop();
+        }
         register("machines", lanes::close, lanes::trouble, "transfers", "states");
         return lanes;
     }
@@ -443,8 +445,8 @@ final class NodeParts {
         return queries;
     }
 
-    private ServiceUpgrade startServiceUpgrade(StateMachineFactory factory) {
-        ServiceUpgrade upgrade = new ServiceUpgrade(port, boot(), factory, Scheduler.system());
+    private RolloutGate startRolloutGate(StateMachineFactory factory) {
+        RolloutGate upgrade = new RolloutGate(port, boot(), factory, Scheduler.system());
         upgrade.start();
         if (!factory.versions().isEmpty()) {
             serviceBudget.start();
@@ -472,8 +474,8 @@ final class NodeParts {
         return serviceBudget;
     }
 
-    ServiceUpgrade serviceUpgrade() {
-        return serviceUpgrade;
+    RolloutGate rolloutGate() {
+        return rolloutGate;
     }
 
     private void register(String name, Runnable stop, String... needs) {
@@ -667,8 +669,8 @@ final class NodeParts {
         loadMeter.report(view.view(), machines, journalForces, mailbox);
         links.journalReached(journal.end());
         port.viewChanged();
-        if (started && !serviceUpgrade.refusal().isEmpty()) {
-            health.failed(serviceUpgrade.refusal());
+        if (started && !rolloutGate.refusal().isEmpty()) {
+            health.failed(rolloutGate.refusal());
         }
         NodeInfo own = port.view().topology().node(catalog.self());
         if (own != null && own.incarnation() == catalog.bootEpoch()) {

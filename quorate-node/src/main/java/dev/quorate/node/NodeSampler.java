@@ -21,10 +21,10 @@ import java.util.function.Supplier;
 final class NodeSampler implements Supplier<NodeSample> {
     private static final Duration RENEWAL_LATEST = Duration.ofDays(3);
 
-    private final Quorate node;
+    private final AssembledNode node;
     private final NodeParts parts;
 
-    NodeSampler(Quorate node, NodeParts parts) {
+    NodeSampler(AssembledNode node, NodeParts parts) {
         this.node = node;
         this.parts = parts;
     }

@@ -5,6 +5,8 @@ import dev.quorate.api.StateMachineFactory;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.core.BatchLimits;
 import dev.quorate.core.BootHistory.Lineage;
+import dev.quorate.core.CheckedWrites;
+import dev.quorate.core.CoreOptions;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.PlacementConfig;
@@ -21,7 +23,7 @@ import dev.quorate.node.address.Addresses;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.ResultLimits;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.directory.ClusterCatalog;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartDecision;
 import dev.quorate.node.directory.StartRefused;
@@ -47,6 +49,7 @@ import dev.quorate.placement.PlacementOptions;
 import dev.quorate.service.ServiceHost;
 import dev.quorate.service.Services;
 import dev.quorate.storage.Journal;
+import dev.quorate.transaction.TransactionLimits;
 import dev.quorate.transport.BulkOptions;
 import dev.quorate.transport.HostNames;
 import dev.quorate.transport.IssuerStore;
@@ -72,6 +75,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The steps from a directory to the subsystems of a running node.
@@ -193,7 +197,13 @@ final class NodeStart {
                 : entry;
     }
 
-    NodeCore core(NodeDirectory.Begun begun, StateMachineFactory factory) {
+    /// @param mayGrow see [CoreOptions]
+    /// @param commandVersions see [CoreOptions]
+    NodeCore core(
+            NodeDirectory.Begun begun,
+            StateMachineFactory factory,
+            Predicate<Bytes> mayGrow,
+            ToIntFunction<Bytes> commandVersions) {
         Bytes founding = begun.catalog().founding();
         NodeConfig nodeConfig =
                 new NodeConfig(
@@ -206,37 +216,35 @@ final class NodeStart {
                                 new PlacementConfig(
                                         config.replaceAfter(), PlacementOptions.DEFAULT));
         Random random = new Random(new SecureRandom().nextLong());
-        NodeCore core =
-                new NodeCore(
-                        nodeConfig,
-                        random,
-                        Reactor.now(),
-                        begun.replicas(),
-                        begun.gone(),
-                        begun.lost(),
-                        directory.metadata().load());
-        core.checkVShards(begun.catalog().clusterVersion(), factory.hasOwnRouting());
-        core.compareStatesEvery(config.checkInterval());
-        core.limitBatches(
-                new BatchLimits(config.batchWait().toNanos(), BatchLimits.DEFAULT.loadMin()));
-        core.keepResultsUpTo(ResultLimits.of(config).bytes());
-        return core;
+        CoreOptions options =
+                new CoreOptions(
+                        mayGrow,
+                        commandVersions,
+                        new CheckedWrites(
+                                begun.catalog().clusterVersion(), factory.hasOwnRouting()),
+                        config.checkInterval(),
+                        hostsServices(factory)
+                                && config.checkInterval().isPositive()
+                                && begun.catalog().bootEpoch() > 1,
+                        ResultLimits.of(config).bytes(),
+                        new BatchLimits(
+                                config.batchWait().toNanos(), BatchLimits.DEFAULT.loadMin()),
+                        TransactionLimits.DEFAULT);
+        return new NodeCore(
+                nodeConfig,
+                options,
+                random,
+                Reactor.now(),
+                begun.replicas(),
+                begun.gone(),
+                begun.lost(),
+                directory.metadata().load());
     }
 
     /// Every replica applies the commands of services, and a restart may change how. So a clean
     /// stop leaves none to apply again, and the replicas are compared soon after a restart.
-    void guardDeployments(
-            NodeDirectory.Begun begun,
-            StateMachineFactory factory,
-            NodeCore core,
-            ApplyLanes machines) {
-        if (!(factory instanceof ServiceHost) || factory.versions().isEmpty()) {
-            return;
-        }
-        machines.saveAtStop();
-        if (config.checkInterval().isPositive()) {
-            core.compareStatesAfterRestart(begun.catalog().bootEpoch());
-        }
+    static boolean hostsServices(StateMachineFactory factory) {
+        return factory instanceof ServiceHost && !factory.versions().isEmpty();
     }
 
     /// Opens the snapshot store, and deletes snapshots that are no longer needed.
@@ -286,7 +294,7 @@ final class NodeStart {
     }
 
     /// Opens the links; a node without a links address gets [DisabledLinks].
-    Links links(ClusterCatalog catalog, PeerBook peers, LinkAdapter adapter) {
+    Links links(MembershipFile catalog, PeerBook peers, LinkAdapter adapter) {
         if (identity == null) {
             return new DisabledLinks();
         }
@@ -314,7 +322,7 @@ final class NodeStart {
     }
 
     /// Sends peers this node's address on each new link.
-    void announceAddress(ClusterCatalog catalog, LinkAdapter adapter, PeerBook peers) {
+    void announceAddress(MembershipFile catalog, LinkAdapter adapter, PeerBook peers) {
         String links = config.links().announced();
         if (Addresses.canBeCalled(links)
                 && links.length() <= PeerMessage.OwnAddress.ADDRESS_LENGTH_MAX) {
@@ -337,14 +345,14 @@ final class NodeStart {
         return new ServiceMeter(config.serviceBytes(), directory.spills());
     }
 
-    NodeRegistration registration(ClusterCatalog catalog, MetadataPort port) {
+    NodeRegistration registration(MembershipFile catalog, MetadataPort port) {
         return new NodeRegistration(catalog.self(), catalog.bootEpoch(), config, port);
     }
 
     /// Opens the enrolment listener and starts the renewal of certificates; null on a node without
     /// links.
     @Nullable ClusterSecurity security(
-            ClusterCatalog catalog, PeerBook peers, MetadataPort port, Predicate<NodeId> isHeard) {
+            MembershipFile catalog, PeerBook peers, MetadataPort port, Predicate<NodeId> isHeard) {
         if (identity == null || issuers == null) {
             return null;
         }

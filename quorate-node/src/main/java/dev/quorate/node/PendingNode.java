@@ -136,7 +136,7 @@ public final class PendingNode implements AutoCloseable {
                 node.register(procedures);
             }
             while (!ready.isDone()) {
-                String hopeless = node.whyNeverReady();
+                String hopeless = node.internal().whyNeverReady();
                 if (!hopeless.isEmpty()) {
                     throw new StartRefused("the node did not become ready: " + hopeless);
                 }

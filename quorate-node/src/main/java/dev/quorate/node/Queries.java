@@ -17,12 +17,10 @@ import dev.quorate.node.query.ValidatedOpen;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.Gathered;
 import dev.quorate.query.NodeOperation;
-import dev.quorate.query.Precondition;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Receipt;
 import dev.quorate.query.ScanOperation;
-import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
@@ -30,7 +28,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -96,7 +93,8 @@ public final class Queries {
 
     // ---- options ----
 
-    private Queries with(Consumer<QueryOptions> change) {
+    /// A copy with other options, for the other modules of Quorate.
+    public Queries with(Consumer<QueryOptions> change) {
         return new Queries(host, transactions, options.with(change));
     }
 
@@ -161,53 +159,12 @@ public final class Queries {
                 : this;
     }
 
-    /// Promises that jobs read only these tables. Writes to others then do not invalidate the views
-    /// of [#atOneMoment].
-    ///
-    /// @hidden
-    public Queries readingOnly(List<String> tables) {
-        return with(changed -> changed.tables = List.copyOf(tables));
-    }
-
-    /// Announces a short gather with a small result that each job will run. It may then travel with
-    /// the request for the views, which saves a round trip.
-    ///
-    /// @hidden
-    public <Q> Queries prefetching(GatherOperation<?, Q, ?> operation, Q request) {
-        return with(changed -> changed.prefetched = QueryRequest.Named.of(operation, request));
-    }
-
-    /// Opens the views of each job only on replicas that pass a check.
-    ///
-    /// @hidden
-    public <Q> Queries requiring(Precondition<?, Q> check, Q request) {
-        return with(changed -> changed.precondition = QueryRequest.Named.of(check, request));
-    }
-
-    /// Reads a view that the caller holds in one group, which has all of [#vshards].
-    ///
-    /// @hidden
-    public Queries atView(long view, GroupId group) {
-        var moment =
-                new QueryOptions.AtSnapshot(
-                        view, Collections.nCopies(VShardId.COUNT, group), () -> {});
-        return with(changed -> changed.snapshot = moment);
-    }
-
     /// A lower memory limit on each node than half of `queries.memory`.
     public Queries memory(long bytes) {
         if (bytes < 1 << 10) {
             throw new IllegalArgumentException("a query needs at least 1 KiB of memory: " + bytes);
         }
         return with(changed -> changed.memoryBytes = bytes);
-    }
-
-    /// Lets one thread read each group, also in a compact cluster: for a query that reads few rows
-    /// of each part.
-    ///
-    /// @hidden
-    public Queries undivided() {
-        return with(changed -> changed.divides = false);
     }
 
     /// Never asks a second replica because the first one is slow.
@@ -240,16 +197,6 @@ public final class Queries {
     /// The cluster version, as far as this node has seen.
     public int clusterVersion() {
         return host.metadata().version();
-    }
-
-    /// The options for a lookup that precedes a query: it gives no receipt, and takes no snapshot.
-    ///
-    /// @hidden
-    public Queries forPlanning() {
-        return with(changed -> {
-            changed.receipts = _ -> {};
-            changed.consistency = QueryOptions.Consistency.EACH_VSHARD;
-        });
     }
 
     // ---- one round ----

@@ -1,7 +1,6 @@
 package dev.quorate.node;
 
 import dev.quorate.api.StateMachineFactory;
-import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.SettingKey;
 import dev.quorate.node.directory.NodeDirectory;
@@ -109,7 +108,7 @@ public final class QuorateBuilder {
         QuorateConfig config = load();
         StateMachineFactory program = machines == null ? Services.of() : machines;
         if (config.links().listen().isEmpty() && config.formation().cluster() == null) {
-            Quorate.prepareSingle(config, program);
+            AssembledNode.prepareSingle(config, program);
             config = load();
         } else if (config.formation().cluster() == null
                 && config.formation().founders().isEmpty()

@@ -49,13 +49,13 @@ import org.jspecify.annotations.Nullable;
 /// @param <A> answers to both
 public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nullable Object> {
     private final Service<C, Q, A> service;
-    private final Quorate node;
+    private final AssembledNode node;
     private final Session session;
     private final Duration limit;
     private final @Nullable String idempotencyKey;
     private final ServiceRequests<C, Q, A> requests;
 
-    ServiceClient(Service<C, Q, A> service, Quorate node) {
+    ServiceClient(Service<C, Q, A> service, AssembledNode node) {
         this(
                 service,
                 node,
@@ -66,7 +66,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
 
     private ServiceClient(
             Service<C, Q, A> service,
-            Quorate node,
+            AssembledNode node,
             Session session,
             Duration limit,
             @Nullable String idempotencyKey) {
@@ -79,7 +79,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
                 new ServiceRequests<C, Q, A>(
                         service,
                         node,
-                        node.serviceUpgrade(),
+                        node.rolloutGate(),
                         new BudgetGate(node.serviceBudget(), node.shards(), node.scheduler()));
     }
 
@@ -197,7 +197,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
 
     private List<Bytes> gather(Queries queries, SnapshotQuery.Scope scope, Q query) {
         int version = service.queries().versionOf(query);
-        node.serviceUpgrade().awaitActive(service.name(), version, /* isWrite= */ false, limit);
+        node.rolloutGate().awaitActive(service.name(), version, /* isWrite= */ false, limit);
         Bytes request =
                 new ServiceRequest(service.name(), "", service.queries().encodeRequest(query))
                         .encode(version);

@@ -3,7 +3,7 @@ package dev.quorate.node;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Applied;
 import dev.quorate.api.Outcome.Unknown;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.node.boundary.HandlerScope;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.session.SessionKey;

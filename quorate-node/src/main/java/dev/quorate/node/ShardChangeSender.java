@@ -4,7 +4,7 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Applied;
 import dev.quorate.api.Outcome.Rejected;
 import dev.quorate.api.Outcome.Retry;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.shard.ShardAnswer;
 import dev.quorate.shard.ShardChange;
@@ -40,7 +40,7 @@ final class ShardChangeSender {
     ///
     /// @param endNanos when to give up
     /// @return the reply to each; [ShardAnswer#LATER] if its group has not decided in time
-    /// @throws WholeState.Failed if a group will never take a change
+    /// @throws BackupCut.Failed if a group will never take a change
     List<ShardAnswer> all(List<ForGroup> changes, long endNanos) {
         List<ShardAnswer> answers =
                 new ArrayList<>(Collections.nCopies(changes.size(), ShardAnswer.LATER));
@@ -85,7 +85,7 @@ final class ShardChangeSender {
         List<ShardAnswer> answers = all(changes, gateway.scheduler().nanos() + limit.toNanos());
         int open = answers.indexOf(ShardAnswer.LATER);
         if (open >= 0) {
-            throw new WholeState.Failed(changes.get(open).group() + " does not answer" + remedy);
+            throw new BackupCut.Failed(changes.get(open).group() + " does not answer" + remedy);
         }
         return answers;
     }
@@ -110,7 +110,7 @@ final class ShardChangeSender {
 
     private static ShardAnswer answerOf(ForGroup one, Outcome outcome) {
         if (outcome instanceof Rejected refused && refused.retry() == Retry.NEVER) {
-            throw new WholeState.Failed(one.group() + " refuses: " + refused.sentence());
+            throw new BackupCut.Failed(one.group() + " refuses: " + refused.sentence());
         }
         return outcome instanceof Applied done
                 ? ShardAnswer.decode(done.result())

@@ -1,8 +1,8 @@
 package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.call.Outcomes;
 import dev.quorate.query.Receipt;
 import dev.quorate.session.SessionKey;

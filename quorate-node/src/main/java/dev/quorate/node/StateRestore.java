@@ -12,11 +12,11 @@ import dev.quorate.metadata.RestoreStep;
 import dev.quorate.metadata.ServiceVersions;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.metadata.rules.RestoreRules;
-import dev.quorate.node.WholeState.Failed;
+import dev.quorate.node.BackupCut.Failed;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.ProgramRecord;
-import dev.quorate.node.call.ProgramShapes;
+import dev.quorate.node.call.ProgramSchemas;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.runtime.RequestGateway;
 import dev.quorate.types.Bytes;
@@ -52,16 +52,16 @@ public final class StateRestore {
 
     private final ShardChangeSender changes;
     private final GroupZero zero;
-    private final WholeState state;
+    private final BackupCut state;
     private final List<VShardId> vshards;
     private final @Nullable EntityHost entities;
-    private @Nullable ProgramShapes program;
+    private @Nullable ProgramSchemas program;
     private final ClientNode.Versions versions;
 
     StateRestore(
             RequestGateway gateway,
             GroupZero zero,
-            WholeState state,
+            BackupCut state,
             List<VShardId> vshards,
             @Nullable EntityHost entities,
             ClientNode.Versions versions) {
@@ -75,18 +75,18 @@ public final class StateRestore {
 
     /// Checks that this node's program can read the entities of a backup.
     ///
-    /// @throws WholeState.Failed if it cannot
+    /// @throws BackupCut.Failed if it cannot
     /// @hidden
     public void requireReadable(Map<String, Bytes> shapes) {
         String refusal = entities == null ? "" : program().refusalOfBackup(shapes);
         if (!refusal.isEmpty()) {
-            throw new WholeState.Failed(refusal);
+            throw new BackupCut.Failed(refusal);
         }
     }
 
-    private synchronized ProgramShapes program() {
+    private synchronized ProgramSchemas program() {
         if (program == null) {
-            program = new ProgramShapes(Objects.requireNonNull(entities));
+            program = new ProgramSchemas(Objects.requireNonNull(entities));
         }
         return program;
     }
@@ -94,7 +94,7 @@ public final class StateRestore {
     /// Takes the record of backfills and retired fields from a backup, while a restore keeps
     /// backfills from running (rule V7).
     ///
-    /// @throws WholeState.Failed if group 0 does not store it
+    /// @throws BackupCut.Failed if group 0 does not store it
     /// @hidden
     public void adopt(Map<String, Bytes> shapes) {
         if (entities == null) {
@@ -177,7 +177,7 @@ public final class StateRestore {
 
     /// The instance of a node, for Quorate's own backups.
     public static StateRestore of(Quorate node) {
-        return node.newStateRestore();
+        return node.internal().newStateRestore();
     }
 
     /// Begins to load a backup into all vShards. Their clients wait until [#load] has ended.
@@ -209,7 +209,7 @@ public final class StateRestore {
         }
         if (restore == null) {
             // a cluster with data is not disturbed
-            check.accept(WholeState.owners(zero.view()));
+            check.accept(BackupCut.owners(zero.view()));
             restore = enter(new RestoreState(word, 0, Stage.CLOSING));
         } else if (!restore.name().equals(word)) {
             // the end of the archive is another moment once the archive has grown
@@ -228,7 +228,7 @@ public final class StateRestore {
     }
 
     private void close(RestoreState restore, Consumer<List<GroupId>> check) {
-        List<GroupId> owners = WholeState.owners(state.confirmed());
+        List<GroupId> owners = BackupCut.owners(state.confirmed());
         try {
             if (!shards(restore.number()).close(vshards)) {
                 throw new Failed("the groups did not all accept a restore; repeat it");

@@ -5,7 +5,7 @@ import dev.quorate.check.Mismatch;
 import dev.quorate.core.GroupStatus;
 import dev.quorate.lane.JournalWorker;
 import dev.quorate.node.NodeStatus.Counts;
-import dev.quorate.node.directory.ClusterCatalog;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.peer.LinkAdapter;
 import dev.quorate.node.runtime.MetadataPort;
 import dev.quorate.node.runtime.Reactor;
@@ -23,7 +23,7 @@ import java.util.Locale;
 
 /// Collects the [NodeStatus] from the subsystems of a running node. Thread-safe.
 record StatusReporter(
-        ClusterCatalog catalog,
+        MembershipFile catalog,
         long startedNanos,
         ViewTracker view,
         MetadataPort port,

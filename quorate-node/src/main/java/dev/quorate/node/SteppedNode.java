@@ -12,7 +12,7 @@ import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.RemoteParts;
 import dev.quorate.node.call.ResultLimits;
-import dev.quorate.node.call.ServiceUpgrade;
+import dev.quorate.node.call.RolloutGate;
 import dev.quorate.node.call.stepped.SteppedCoordinator;
 import dev.quorate.node.health.HealthMonitor;
 import dev.quorate.node.health.NodeSample;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// restore of [Quorate], without threads, links or files. For simulators; not thread-safe.
 ///
 /// @hidden
-public final class SteppedNode implements Cluster {
+public final class SteppedNode implements ServedCluster {
     private final NodeId self;
     private final Scheduler scheduler;
     private final Consumer<NodeInput> core;
@@ -192,14 +192,14 @@ public final class SteppedNode implements Cluster {
         return zero.view();
     }
 
-    /// See [WholeState#of].
-    public WholeState wholeState() {
-        return new WholeState(gateway, zero, shards);
+    /// See [BackupCut#of].
+    public BackupCut backupCut() {
+        return new BackupCut(gateway, zero, shards);
     }
 
     /// See [StateRestore#of].
     public StateRestore restore() {
-        return new StateRestore(gateway, zero, wholeState(), vshards, entities, versions);
+        return new StateRestore(gateway, zero, backupCut(), vshards, entities, versions);
     }
 
     /// Starts the check of a node that has restarted.
@@ -208,9 +208,9 @@ public final class SteppedNode implements Cluster {
     }
 
     /// Announces this node's services, once, before [#newTransactionClient].
-    public ServiceUpgrade startServices(long bootEpoch, StateMachineFactory machines) {
-        ServiceUpgrade upgrade =
-                new ServiceUpgrade(zero, new NodeBoot(self, bootEpoch), machines, scheduler);
+    public RolloutGate startServices(long bootEpoch, StateMachineFactory machines) {
+        RolloutGate upgrade =
+                new RolloutGate(zero, new NodeBoot(self, bootEpoch), machines, scheduler);
         upgrade.start();
         this.bootEpoch = bootEpoch;
         versions = upgrade;
@@ -369,7 +369,7 @@ public final class SteppedNode implements Cluster {
     }
 
     @Override
-    public Cluster completingOn(Executor executor) {
+    public ServedCluster completingOn(Executor executor) {
         return this;
     }
 }

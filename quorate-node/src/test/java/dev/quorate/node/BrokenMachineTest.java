@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;

@@ -62,7 +62,7 @@ class BroughtAuthorityTest {
     }
 
     private ClusterSecurity security(int i) {
-        return Objects.requireNonNull(trio.node(i).security());
+        return Objects.requireNonNull(trio.node(i).internal().security());
     }
 
     private String phase(int i) {

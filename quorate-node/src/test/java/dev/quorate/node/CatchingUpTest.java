@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Served;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.MetadataEntry.CatalogDdl;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -98,7 +98,10 @@ class CatchingUpTest {
         int last = fill(victim);
         awaitCompacted(victim);
         for (int i = 0; i < 100; i++) {
-            trio.node(victim).groupZero().propose(new CatalogDdl(Bytes.utf8("entry " + i)));
+            trio.node(victim)
+                    .internal()
+                    .groupZero()
+                    .propose(new CatalogDdl(Bytes.utf8("entry " + i)));
         }
         Trio.patiently().until(() -> Files.exists(trio.metadata(victim)));
         trio.stop(victim);

@@ -40,7 +40,7 @@ class ConditionalCallsTest {
 
     /// Keeps the view of its creation until it has asked group 0.
     private final class LaggingGroupZero implements GroupZero {
-        private final GroupZero real = node.groupZero();
+        private final GroupZero real = node.internal().groupZero();
         private final AtomicReference<Runnable> beforeProposal = new AtomicReference<>(() -> {});
         private volatile MetadataView stale = real.view();
         private volatile Outcome failure;

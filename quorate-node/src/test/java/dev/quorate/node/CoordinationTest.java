@@ -297,7 +297,13 @@ class CoordinationTest {
         query.draining().join();
         Trio.patiently()
                 .until(() ->
-                        trio.node(2).groupZero().view().descriptors().refusedUpTo(ORDERS, 0) == 1);
+                        trio.node(2)
+                                        .internal()
+                                        .groupZero()
+                                        .view()
+                                        .descriptors()
+                                        .refusedUpTo(ORDERS, 0)
+                                == 1);
         assertThatThrownBy(() -> trio.node(2).leases().hold(ORDERS, 1))
                 .isInstanceOf(RejectedException.class)
                 .hasMessageContaining("drains up to version 1");
@@ -337,6 +343,7 @@ class CoordinationTest {
             Callable<Integer> queued =
                     () ->
                             trio.node(1)
+                                    .internal()
                                     .groupZero()
                                     .view()
                                     .registry()
@@ -363,7 +370,7 @@ class CoordinationTest {
 
     @Test
     void theViewAdvancesWithAnEntryThatChangesNothing() {
-        GroupZero zero = trio.node(2).groupZero();
+        GroupZero zero = trio.node(2).internal().groupZero();
         long index =
                 ((Outcome.Applied) zero.propose(new MetadataEntry.Batch(List.of()))).at().index();
 
@@ -378,7 +385,14 @@ class CoordinationTest {
             ClusterLock lock;
             Subscription listener;
             try (node) {
-                assertThat(node.groupZero().view().topology().nodes().getFirst().incarnation())
+                assertThat(
+                                node.internal()
+                                        .groupZero()
+                                        .view()
+                                        .topology()
+                                        .nodes()
+                                        .getFirst()
+                                        .incarnation())
                         .isEqualTo(node.status().bootEpoch());
                 lease = node.leases().within(MINUTE).hold(ORDERS, 1);
                 lock = node.coordination().lock("l");

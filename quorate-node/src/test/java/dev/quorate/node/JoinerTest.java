@@ -9,8 +9,8 @@ import dev.quorate.node.Joiner.Joined;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.SettingKey;
-import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.KnownPeer;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartDecision;
 import dev.quorate.node.directory.StartRefused;
@@ -66,7 +66,7 @@ class JoinerTest {
     }
 
     private ClusterSecurity security() {
-        return Objects.requireNonNull(founder.security());
+        return Objects.requireNonNull(founder.internal().security());
     }
 
     private JoinToken token() {
@@ -84,7 +84,7 @@ class JoinerTest {
 
         NodeDirectory directory = new NodeDirectory(home);
         assertThat(directory.decide()).isInstanceOf(StartDecision.Join.class);
-        ClusterCatalog catalog = ClusterCatalog.load(directory.catalog());
+        MembershipFile catalog = MembershipFile.load(directory.catalog());
         assertThat(joined).isEqualTo(new Joined(catalog.cluster(), new NodeId(2)));
         assertThat(catalog.peers()).extracting(KnownPeer::id).containsExactly(FIRST, joined.node());
         assertThat(catalog.peers()).noneMatch(peer -> peer.spkiPin().isEmpty());
@@ -120,7 +120,7 @@ class JoinerTest {
                 Joiner.join(
                         new Joiner.Plan(home, token(), "127.0.0.1:1", "", "", settings, Map.of()));
 
-        assertThat(founder.groupZero().view().topology().node(joined.node()))
+        assertThat(founder.internal().groupZero().view().topology().node(joined.node()))
                 .matches(NodeInfo::isObserver);
         assertThat(home.resolve("tls/issuers")).doesNotExist();
     }

@@ -45,7 +45,7 @@ class KeyRotationTest {
             try (TrioLoad load = new TrioLoad(trio, "v")) {
                 for (int i = 1; i <= 3; i++) {
                     Bytes old = pin(trio, i, i);
-                    Bytes next = trio.node(i).security().rotateKey().spkiSha256();
+                    Bytes next = trio.node(i).internal().security().rotateKey().spkiSha256();
 
                     assertThat(pin(trio, i, i)).isEqualTo(next).isNotEqualTo(old);
                     assertThat(trio.node(i).metadata().view().ownerOf(old))
@@ -55,7 +55,7 @@ class KeyRotationTest {
                 assertThat(
                                 IntStream.rangeClosed(1, 3)
                                         .mapToObj(trio::node)
-                                        .flatMap(node -> node.links().stream()))
+                                        .flatMap(node -> node.internal().links().stream()))
                         .as("connections are replaced before the old key ends")
                         .anyMatch(link -> link.losses() == 0);
                 load.assertNothingIsLost();
@@ -91,7 +91,7 @@ class KeyRotationTest {
             Path home = trio.node(1).config().directory();
             Path key = home.resolve("tls/node.key");
             Path oldKey = Files.copy(key, directory.resolve("old"));
-            ClusterSecurity security = trio.node(1).security();
+            ClusterSecurity security = trio.node(1).internal().security();
             String old = security.report().certificate().spkiSha256();
             var _ = CompletableFuture.runAsync(security::rotateKey, Thread::startVirtualThread);
             Trio.patiently().until(() -> !security.report().certificate().spkiSha256().equals(old));
@@ -105,7 +105,7 @@ class KeyRotationTest {
 
             Trio.patiently().until(() -> pin(trio, 2, 1).equals(next));
             Trio.patiently().until(() -> !Files.exists(home.resolve("staged-keys")));
-            assertThat(trio.node(1).security().rotateKey().spkiSha256())
+            assertThat(trio.node(1).internal().security().rotateKey().spkiSha256())
                     .isNotEqualTo(next)
                     .isEqualTo(NodeIdentity.load(home).spkiSha256());
         }

@@ -61,7 +61,7 @@ class KeysAtHomeTest {
             assertThat(node.awaitReady(Duration.ofMinutes(2))).isTrue();
             Trio.patiently()
                     .until(() ->
-                            Objects.requireNonNull(node.security())
+                            Objects.requireNonNull(node.internal().security())
                                             .report()
                                             .trust()
                                             .keysHere()

@@ -2,8 +2,8 @@ package dev.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
@@ -49,7 +49,7 @@ class LostDataTest {
         trio.write(victim, GROUP, MARK);
         // on the victim's disk too, before it stops
         trio.ask(victim, GROUP, "key", ReadLevel.LINEARIZABLE, Reach.HERE);
-        for (GroupInfo group : trio.node(other).groupZero().view().routing().groups()) {
+        for (GroupInfo group : trio.node(other).internal().groupZero().view().routing().groups()) {
             before.put(group.id(), replicaOnVictim(group.id()));
         }
         trio.stop(victim);
@@ -126,7 +126,7 @@ class LostDataTest {
     }
 
     private GroupInfo info(GroupId id) {
-        return trio.node(other).groupZero().view().routing().group(id);
+        return trio.node(other).internal().groupZero().view().routing().group(id);
     }
 
     private @Nullable ReplicaId replicaOnVictim(GroupId id) {

@@ -2,7 +2,7 @@ package dev.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.nio.file.Path;

@@ -79,7 +79,7 @@ class MetadataAppliersTest {
         MetadataEntry rejected =
                 new MetadataEntry.Batch(
                         List.of(ddl, new TopologyChange.StartLearning(new NodeId(99))));
-        List.of(once, once, rejected, setting, ddl).forEach(node.groupZero()::propose);
+        List.of(once, once, rejected, setting, ddl).forEach(node.internal().groupZero()::propose);
         List<MetadataEntry> all = new CopyOnWriteArrayList<>();
         List<MetadataEntry> catalog = new CopyOnWriteArrayList<>();
 
@@ -122,7 +122,9 @@ class MetadataAppliersTest {
     void anApplierThatBlocksIsReported() {
         AtomicLong nanos = new AtomicLong();
         Appliers appliers =
-                new Appliers(node.groupZero(), () -> nanos.addAndGet(ApplierCursor.STALLED_NANOS));
+                new Appliers(
+                        node.internal().groupZero(),
+                        () -> nanos.addAndGet(ApplierCursor.STALLED_NANOS));
         appliers.advance(
                 new NodeEffect.MetadataApplied(
                         List.of(new CommittedEntry(2, 1, Bytes.EMPTY)),
@@ -160,7 +162,7 @@ class MetadataAppliersTest {
     @Test
     void anApplierWithoutInstallFailsInsteadOfSkippingEntries() {
         long index = propose("missed");
-        Appliers appliers = new Appliers(node.groupZero(), System::nanoTime);
+        Appliers appliers = new Appliers(node.internal().groupZero(), System::nanoTime);
         appliers.advance(
                 new NodeEffect.MetadataApplied(
                         List.of(), new MetadataState(node.metadata().view())));

@@ -24,7 +24,7 @@ class MovingTest {
         trio = new Trio(directory, Map.of("journal.segment", "8MiB"));
         trio.startAll();
         for (int i = 1; i <= 3; i++) {
-            addresses.put(i, "127.0.0.1:" + trio.node(i).linksAddress().getPort());
+            addresses.put(i, "127.0.0.1:" + trio.node(i).internal().linksAddress().getPort());
         }
     }
 

@@ -121,13 +121,13 @@ class NamedHostsTest {
             Quorate node = trio.node(i);
             Trio.patiently()
                     .until(
-                            node::links,
+                            node.internal()::links,
                             links -> links.size() == 2 && links.stream().allMatch(LinkStats::up));
         }
     }
 
     private LinkStats link(int from, int to) {
-        return trio.node(from).links().stream()
+        return trio.node(from).internal().links().stream()
                 .filter(link -> link.peer().equals(new NodeId(to)))
                 .findFirst()
                 .orElseThrow();

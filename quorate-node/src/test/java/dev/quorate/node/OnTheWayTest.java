@@ -114,7 +114,7 @@ class OnTheWayTest {
         trio.write(1, GROUP, "before=1");
         List<Integer> ports = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
-            ports.add(trio.node(i).linksAddress().getPort());
+            ports.add(trio.node(i).internal().linksAddress().getPort());
             trio.stop(i);
         }
 
@@ -124,14 +124,14 @@ class OnTheWayTest {
 
         awaitAllReady();
         for (int i = 1; i <= 3; i++) {
-            assertThat(ports).doesNotContain(trio.node(i).linksAddress().getPort());
+            assertThat(ports).doesNotContain(trio.node(i).internal().linksAddress().getPort());
             assertThat(trio.read(i, GROUP, "before")).isEqualTo("1");
         }
     }
 
     private void begin(int i) {
         trio.begin(i);
-        links.get(i - 1).passTo(trio.node(i).linksAddress());
+        links.get(i - 1).passTo(trio.node(i).internal().linksAddress());
         int bulk = bulks.get(i - 1).address().getPort();
         bulks.get(i - 1).passTo(new InetSocketAddress(InetAddress.getLoopbackAddress(), bulk));
     }

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
-import dev.quorate.node.directory.ClusterCatalog;
+import dev.quorate.metadata.VersionRange;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A build that is older than what its cluster was upgraded to.
 class OutdatedBuildTest {
-    private static final int NEWER = ClusterCatalog.SUPPORTED.max() + 1;
+    private static final int NEWER = MembershipFile.SUPPORTED.max() + 1;
 
     @TempDir Path directory;
 
@@ -30,7 +30,7 @@ class OutdatedBuildTest {
             NodeInfo upgraded =
                     NodeInfo.joining(new NodeId(1), "", "")
                             .withIncarnation(100)
-                            .withWire(new WireRange(1, NEWER));
+                            .withWire(new VersionRange(1, NEWER));
             assertThat(
                             node.group(GroupId.METADATA)
                                     .submit(

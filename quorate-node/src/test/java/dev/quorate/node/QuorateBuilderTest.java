@@ -66,7 +66,8 @@ class QuorateBuilderTest {
                         .procedures(Procedures.of().query(First.class, (_, _) -> 1))
                         .procedures(Procedures.of().query(Second.class, (_, _) -> 2))
                         .start()) {
-            assertThat(node.remoteParts().procedures().get()).containsOnlyKeys("First", "Second");
+            assertThat(node.internal().remoteParts().procedures().get())
+                    .containsOnlyKeys("First", "Second");
         }
     }
 
@@ -147,11 +148,11 @@ class QuorateBuilderTest {
 
             await().atMost(LIMIT)
                     .untilAsserted(() ->
-                            assertThat(first.groupZero().view().routing().groups())
+                            assertThat(first.internal().groupZero().view().routing().groups())
                                     .allMatch(group -> group.voters().size() == 3));
 
             NodeId id = observer.view().self();
-            assertThat(first.groupZero().view().routing().groups())
+            assertThat(first.internal().groupZero().view().routing().groups())
                     .allMatch(group -> group.memberOn(id) == null);
             assertThat(home(3).resolve("tls/issuers")).doesNotExist();
             assertThatThrownBy(() -> first.membership().label(id, Map.of("voter", "")))
@@ -197,7 +198,7 @@ class QuorateBuilderTest {
         var _ = begin(node(2, 1));
         await().atMost(LIMIT)
                 .until(() ->
-                        first.health().safeToStop().isSafe()
+                        first.internal().health().safeToStop().isSafe()
                                 && Files.exists(home(1).resolve("tls/issuers")));
         awaitProblem(second, Problem.Kind.CLUSTER_ID_MISSING);
         first.close();
@@ -216,7 +217,7 @@ class QuorateBuilderTest {
         try (Quorate first = node(0, 1).start();
                 Quorate _ = node(1, 1).start();
                 Quorate _ = node(2, 1).start()) {
-            await().atMost(LIMIT).until(() -> first.health().safeToStop().isSafe());
+            await().atMost(LIMIT).until(() -> first.internal().health().safeToStop().isSafe());
         }
         Files.move(home(0), directory.resolve("lost"));
         Quorate second = begin(node(0, 1)).await(LIMIT);
@@ -224,20 +225,24 @@ class QuorateBuilderTest {
         try (Quorate member = Quorate.start(node(1, 1).load(), Services.of())) {
             awaitProblem(second, Problem.Kind.SECOND_CLUSTER);
             awaitProblem(member, Problem.Kind.SECOND_CLUSTER);
-            assertThat(second.health().whyNotReady())
+            assertThat(second.internal().health().whyNotReady())
                     .as("beside one node that is left over")
                     .isEmpty();
 
             var _ = begin(node(2, 1));
             await().atMost(LIMIT)
-                    .until(() -> second.whyClientsLeave().contains("beside the working cluster"));
-            assertThat(second.health().whyNotReady()).contains("empty its directory");
+                    .until(() ->
+                            second.internal()
+                                    .whyClientsLeave()
+                                    .contains("beside the working cluster"));
+            assertThat(second.internal().health().whyNotReady()).contains("empty its directory");
             assertThat(
-                            second.groupZero()
+                            second.internal()
+                                    .groupZero()
                                     .propose(
                                             new MetadataEntry.SetClusterSetting("test.write", "1")))
                     .isInstanceOf(Outcome.Rejected.class);
-            assertThat(member.whyClientsLeave()).doesNotContain("beside");
+            assertThat(member.internal().whyClientsLeave()).doesNotContain("beside");
         }
     }
 
@@ -273,7 +278,7 @@ class QuorateBuilderTest {
     }
 
     private static List<Problem.Kind> problems(Quorate node) {
-        return node.health().problems(Duration.ZERO).problems().stream()
+        return node.internal().health().problems(Duration.ZERO).problems().stream()
                 .map(Problem::kind)
                 .toList();
     }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.TransactionalStateMachine;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.service.Services;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;

@@ -106,7 +106,7 @@ class SecretsInLogsTest {
     }
 
     private static ClusterSecurity security(Trio trio, int i) {
-        return Objects.requireNonNull(trio.node(i).security());
+        return Objects.requireNonNull(trio.node(i).internal().security());
     }
 
     private static List<String> spellings(Bytes secret) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.metadata.MetadataEntry.DenyNode;
 import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Founders.Plan;
@@ -364,7 +364,7 @@ class SecurityTest {
     }
 
     private ClusterSecurity security(int i) {
-        return Objects.requireNonNull(node(i).security());
+        return Objects.requireNonNull(node(i).internal().security());
     }
 
     private List<SecurityReport.Token> tokens(int i) {

@@ -110,9 +110,9 @@ class ServiceMemoryTest {
 
             fill(node, WHOLE, ROWS);
             trio.stop(3);
-            Trio.patiently().until(() -> node.serviceBudget().excess("whole") == null);
+            Trio.patiently().until(() -> node.internal().serviceBudget().excess("whole") == null);
             trio.start(3);
-            Trio.patiently().until(() -> node.serviceBudget().excess("whole") != null);
+            Trio.patiently().until(() -> node.internal().serviceBudget().excess("whole") != null);
             free(node, WHOLE);
         }
     }
@@ -126,7 +126,8 @@ class ServiceMemoryTest {
         client.write("{a}1", ROW.repeat(40));
         Trio.patiently().until(() -> severities(node).equals(List.of(Problem.Severity.WARNING)));
         client.write("{a}2", ROW.repeat(20));
-        Trio.patiently().until(() -> node.serviceBudget().excess(service.name()) != null);
+        Trio.patiently()
+                .until(() -> node.internal().serviceBudget().excess(service.name()) != null);
 
         assertThat(severities(node)).containsExactly(Problem.Severity.CRITICAL);
         assertThatThrownBy(() -> client.write("{a}3", ROW))
@@ -144,12 +145,12 @@ class ServiceMemoryTest {
         Trio.patiently()
                 .until(() ->
                         severities(node).isEmpty()
-                                && node.serviceBudget().excess(service.name()) == null);
+                                && node.internal().serviceBudget().excess(service.name()) == null);
         assertThat(client.write("{a}3", "again")).isEqualTo(5);
     }
 
     private static List<Problem.Severity> severities(Quorate node) {
-        return node.health().problems(Duration.ZERO).problems().stream()
+        return node.internal().health().problems(Duration.ZERO).problems().stream()
                 .filter(problem -> problem.kind() == Problem.Kind.SERVICE_MEMORY)
                 .map(Problem::severity)
                 .toList();

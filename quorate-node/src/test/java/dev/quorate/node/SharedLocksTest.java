@@ -3,7 +3,7 @@ package dev.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.lock.Leadership;
 import dev.quorate.lock.TimedLock;
 import dev.quorate.metadata.MetadataCodec;
@@ -64,7 +64,8 @@ class SharedLocksTest {
     }
 
     private static RemoteCoordination served(int node) {
-        return CALLS.computeIfAbsent(trio.node(node), RemoteCalls::of).coordination();
+        return CALLS.computeIfAbsent(trio.node(node), one -> RemoteCalls.of(one.internal()))
+                .coordination();
     }
 
     /// Retries as a client does: a busy machine may exceed the time for one attempt.

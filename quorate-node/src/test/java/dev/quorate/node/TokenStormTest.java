@@ -122,6 +122,6 @@ class TokenStormTest {
     }
 
     private ClusterSecurity security(int i) {
-        return Objects.requireNonNull(trio.node(i).security());
+        return Objects.requireNonNull(trio.node(i).internal().security());
     }
 }

@@ -3,9 +3,9 @@ package dev.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachineFactory;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Founders.Plan;
 import dev.quorate.node.config.QuorateConfig;

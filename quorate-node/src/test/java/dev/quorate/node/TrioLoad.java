@@ -3,7 +3,7 @@ package dev.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.node.runtime.Threads;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;

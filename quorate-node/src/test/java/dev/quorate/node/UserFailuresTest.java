@@ -10,12 +10,12 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.StateScan;
 import dev.quorate.api.Viewable;
-import dev.quorate.core.NodeInput;
 import dev.quorate.node.coordination.Subscription;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.node.health.Problem;
@@ -413,12 +413,7 @@ class UserFailuresTest {
                 "times",
                 () ->
                         node.shards()
-                                .submit(
-                                        VSHARD,
-                                        command,
-                                        LIMIT,
-                                        NodeInput.Reach.FORWARD,
-                                        _ -> reach("times"))
+                                .submit(VSHARD, command, LIMIT, Reach.FORWARD, _ -> reach("times"))
                                 .join());
         places.put(
                 "executor",
@@ -429,7 +424,7 @@ class UserFailuresTest {
                                             task.run();
                                         })
                                 .shards()
-                                .submit(VSHARD, command, LIMIT, NodeInput.Reach.FORWARD)
+                                .submit(VSHARD, command, LIMIT, Reach.FORWARD)
                                 .join());
         // a state is saved after a MiB of entries
         Stream.of("save", "load")
@@ -465,7 +460,7 @@ class UserFailuresTest {
                         .as(place.getKey())
                         .isEqualTo(++count);
             }
-            assertThat(node.health().problems(Duration.ZERO).problems())
+            assertThat(node.internal().health().problems(Duration.ZERO).problems())
                     .extracting(Problem::kind)
                     .contains(Problem.Kind.APPLICATION_FAILED)
                     .doesNotContain(Problem.Kind.REPLICA_STOPPED);
@@ -525,7 +520,7 @@ class UserFailuresTest {
                     .until(() -> {
                         var _ =
                                 started.group(new GroupId(1))
-                                        .submit(large, LIMIT, NodeInput.Reach.FORWARD)
+                                        .submit(large, LIMIT, Reach.FORWARD)
                                         .join();
                         try (Stream<Path> files = Files.walk(directory.resolve("states"))) {
                             return files.anyMatch(file -> file.toString().endsWith(".state"));
@@ -550,7 +545,7 @@ class UserFailuresTest {
 
     private CompletableFuture<Outcome> set(int group) {
         return node.group(new GroupId(group))
-                .submit(Bytes.utf8("a=1"), Duration.ofSeconds(2), NodeInput.Reach.FORWARD);
+                .submit(Bytes.utf8("a=1"), Duration.ofSeconds(2), Reach.FORWARD);
     }
 
     private void requireReport(Armed armed, Runnable trigger) {
@@ -581,7 +576,7 @@ class UserFailuresTest {
     }
 
     private List<String> problems() {
-        return node.health().problems(Duration.ZERO).problems().stream()
+        return node.internal().health().problems(Duration.ZERO).problems().stream()
                 .map(Problem::sentence)
                 .toList();
     }

@@ -20,7 +20,7 @@ class WholeStateOwnersTest {
     @Test
     void aVShardThatWasHandedOverIsReadFromItsTarget() {
         assertThat(
-                        WholeState.afterHandOvers(
+                        BackupCut.afterHandOvers(
                                 List.of(SOURCE, SOURCE, SOURCE),
                                 List.of(move(1), move(2)),
                                 List.of(ShardAnswer.REFUSED, ShardAnswer.DONE)))

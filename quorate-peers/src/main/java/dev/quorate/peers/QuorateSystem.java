@@ -1,9 +1,9 @@
 package dev.quorate.peers;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.Founders;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.config.QuorateConfig;

@@ -22,10 +22,10 @@ record ApplicationKind(StateMachineFactory factory, ServiceAudit audit) implemen
 
     @Override
     public String replay(Variant variant, String scenario, long seed) {
-        if (Scenario.named(scenario).isPresent()) {
+        if (!scenario.equals(ServiceRun.OF_USERS)) {
             return variant.replay(scenario, seed);
         }
-        return "this test with -D%s=0x%x".formatted(ServiceSimulation.SEED, seed);
+        return "this test with -D%s=0x%x".formatted(ServiceRun.SEED, seed);
     }
 
     @Override

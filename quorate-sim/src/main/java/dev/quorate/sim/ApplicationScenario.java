@@ -17,7 +17,7 @@ public interface ApplicationScenario {
     ///
     /// @throws Violation if a check fails
     default Report run(long seed) {
-        return decided(new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()));
+        return decided(new SeedDraw(seed, Variant.AS_DRAWN, new SimTrace()));
     }
 
     /// Runs a seed as `--seed` takes it, such as `0x2a@1`.
@@ -27,7 +27,7 @@ public interface ApplicationScenario {
         return decided(RecordedSeed.parse(seed).draw());
     }
 
-    private Report decided(Scenario.Draw draw) {
+    private Report decided(SeedDraw draw) {
         Report report = NamedRun.of(this).run(draw);
         if (report.undecided() > 0) {
             throw new Violation(

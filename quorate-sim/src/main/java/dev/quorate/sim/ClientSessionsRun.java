@@ -57,7 +57,7 @@ final class ClientSessionsRun implements RegisterApplication {
     private long countedIndex;
     private boolean isRunning = true;
 
-    ClientSessionsRun(String label, Scenario.Draw draw) {
+    ClientSessionsRun(String label, SeedDraw draw) {
         random = draw.random;
         cluster = new SimCluster(label, draw);
         SimConfig config = SimConfig.ordinary(random.pick(List.of(3, 3, 3, 5)), 1).withReplicas(3);

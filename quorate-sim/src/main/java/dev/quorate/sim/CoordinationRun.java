@@ -44,7 +44,7 @@ final class CoordinationRun implements RegisterApplication {
     private final double lateChance;
     private boolean isRunning;
 
-    CoordinationRun(String label, Scenario.Draw draw) {
+    CoordinationRun(String label, SeedDraw draw) {
         random = draw.random;
         isHarsh = draw.variant.isHarsh();
         SimConfig config =

@@ -1,6 +1,7 @@
 package dev.quorate.sim;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.RoutingTable;
 import dev.quorate.sim.world.RegisterState;
@@ -217,7 +218,7 @@ final class FaultPairsRun {
                                 group,
                                 RegisterState.write(register, id),
                                 deadlineNanos,
-                                NodeInput.Reach.FORWARD),
+                                Reach.FORWARD),
                 outcome -> {
                     if (!(outcome instanceof Outcome.Applied)) {
                         failedNanos.put(group, world.nowNanos());

@@ -12,7 +12,7 @@ import dev.quorate.enrolment.MemberSilence;
 import dev.quorate.metadata.CaCertificate;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.ClusterVersion;
@@ -122,7 +122,7 @@ final class FormingMachine {
                         "",
                         new TreeMap<>(),
                         new TreeMap<>(isObserver ? Map.of(NodeInfo.VOTER, NodeInfo.NO) : Map.of()),
-                        new WireRange(1, ClusterVersion.LATEST));
+                        new VersionRange(1, ClusterVersion.LATEST));
         return new Inquiry(claim, Bytes.EMPTY, founders, expected);
     }
 

@@ -82,7 +82,7 @@ final class MessagesCommand {
                 case "--groups" -> groups = number(option, value, 1, VShardId.COUNT);
                 case "--writes" -> writes = number(option, value, 1, WRITES_MAX);
                 case "--seconds" -> seconds = number(option, value, 1, SECONDS_MAX);
-                case "--seed" -> seed = SimRequest.seed(value);
+                case "--seed" -> seed = RecordedSeed.numberOf(value);
                 default ->
                         throw new IllegalArgumentException(
                                 "unknown option " + option + "; " + USAGE);

@@ -3,10 +3,7 @@ package dev.quorate.sim;
 import java.util.function.Function;
 
 /// A scenario of any kind, as the command line names it.
-record NamedRun(String label, Function<Scenario.Draw, Report> player) {
-    static NamedRun of(Scenario scenario) {
-        return new NamedRun(scenario.label(), scenario::run);
-    }
+record NamedRun(String label, Function<SeedDraw, Report> player) {
 
     static NamedRun of(ApplicationScenario scenario) {
         return new NamedRun(
@@ -18,7 +15,7 @@ record NamedRun(String label, Function<Scenario.Draw, Report> player) {
                 });
     }
 
-    Report run(Scenario.Draw draw) {
+    Report run(SeedDraw draw) {
         return player.apply(draw);
     }
 }

@@ -1,9 +1,9 @@
 package dev.quorate.sim;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.sim.cluster.SimNode;
 import dev.quorate.sim.world.RegisterState;

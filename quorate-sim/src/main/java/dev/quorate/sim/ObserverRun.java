@@ -7,7 +7,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.sim.cluster.SimNode;
 import dev.quorate.sim.cluster.SimTicket;
 import dev.quorate.sim.world.World;
@@ -46,7 +46,7 @@ final class ObserverRun {
         SimNode observer = simulation.startAll().add();
         SimNode voter = simulation.node(random.pick(voters));
         NodeId id = observer.id();
-        WireRange wire = new WireRange(World.OLD_BUILD, build);
+        VersionRange wire = new VersionRange(World.OLD_BUILD, build);
         NodeInfo record =
                 SimTicket.record(id)
                         .withWire(wire)

@@ -10,15 +10,26 @@ record RecordedSeed(long number, int edition) {
     /// @throws IllegalArgumentException with a message for the user, if the text is invalid
     static RecordedSeed parse(String text) {
         String[] parts = text.split("@", 2);
-        long edition = parts.length == 1 ? Variant.EDITION : SimRequest.seed(parts[1]);
+        long edition = parts.length == 1 ? Variant.EDITION : RecordedSeed.numberOf(parts[1]);
         if (edition < 1 || edition > Variant.EDITION) {
             throw new IllegalArgumentException(
                     text + " names an unknown edition; give 1 to " + Variant.EDITION);
         }
-        return new RecordedSeed(SimRequest.seed(parts[0]), (int) edition);
+        return new RecordedSeed(RecordedSeed.numberOf(parts[0]), (int) edition);
     }
 
-    Scenario.Draw draw() {
-        return new Scenario.Draw(number, Variant.AS_DRAWN.inEdition(edition), new SimTrace());
+    static long numberOf(String text) {
+        try {
+            return text.startsWith("0x")
+                    ? Long.parseUnsignedLong(text, 2, text.length(), 16)
+                    : Long.parseLong(text);
+        } catch (NumberFormatException malformed) {
+            throw new IllegalArgumentException(
+                    text + " is not a number; give decimal or 0x… digits", malformed);
+        }
+    }
+
+    SeedDraw draw() {
+        return new SeedDraw(number, Variant.AS_DRAWN.inEdition(edition), new SimTrace());
     }
 }

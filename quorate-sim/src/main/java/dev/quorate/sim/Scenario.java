@@ -1,6 +1,5 @@
 package dev.quorate.sim;
 
-import dev.quorate.sim.world.FaultEvent;
 import dev.quorate.sim.world.SimTrace;
 import dev.quorate.sim.world.Variant;
 import dev.quorate.sim.world.Variant.Shape;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// The scenarios of the simulator. Configuration and faults follow from the seed.
 ///
@@ -22,14 +20,14 @@ public enum Scenario {
     /// No faults, any configuration.
     CALM {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return runWithFaults(draw, SimConfig.drawn(draw.random), Faults.NONE, 5);
         }
     },
     /// All kinds of faults at once.
     STORM {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return runWithFaults(draw, SimConfig.drawn(draw.random), Faults.storm(draw.random), 10);
         }
     },
@@ -38,7 +36,7 @@ public enum Scenario {
     /// That includes points between two effects of a turn, and between two disk operations.
     CRASHES {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return runWithFaults(
                     draw, SimConfig.drawn(draw.random), Faults.crashes(draw.random), 10);
         }
@@ -46,7 +44,7 @@ public enum Scenario {
     /// Partitions, lost and delayed messages.
     PARTITIONS {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return runWithFaults(
                     draw, SimConfig.drawn(draw.random), Faults.partitions(draw.random), 10);
         }
@@ -54,7 +52,7 @@ public enum Scenario {
     /// Disks that hang while leaders change (rule R1).
     SLOW_DISK {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return runWithFaults(
                     draw, SimConfig.drawn(draw.random), Faults.slowDisk(draw.random), 10);
         }
@@ -62,7 +60,7 @@ public enum Scenario {
     /// Disks that are full for a while, or fail without losing durable data (rule R8).
     FULL_DISK {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return runWithFaults(
                     draw, SimConfig.drawn(draw.random), Faults.fullDisks(draw.random), 10);
         }
@@ -71,7 +69,7 @@ public enum Scenario {
     /// R25).
     DAMAGE {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return damage(draw);
         }
     },
@@ -79,7 +77,7 @@ public enum Scenario {
     /// R14).
     CLOCKS {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return runWithFaults(
                     draw, SimConfig.drawn(draw.random), Faults.badClocks(draw.random), 10);
         }
@@ -88,7 +86,7 @@ public enum Scenario {
     /// (rule R11).
     WILD_CLOCKS {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return runWithFaults(
                     draw, SimConfig.drawn(draw.random), Faults.wildClocks(draw.random), 10);
         }
@@ -96,7 +94,7 @@ public enum Scenario {
     /// All limits are 1, under load and faults (rule R10).
     TINY_LIMITS {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             Faults faults = draw.random.chance(0.4) ? Faults.NONE : Faults.storm(draw.random);
             return runWithFaults(draw, SimConfig.tiny(draw.random), faults, 5);
         }
@@ -104,28 +102,28 @@ public enum Scenario {
     /// First starts in any order, with crashes in between, and a wiped disk (rule R22).
     FOUNDING {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return founding(draw);
         }
     },
     /// Replicas and leaders move, with all kinds of faults.
     MEMBERSHIP {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return membership(draw);
         }
     },
     /// Nodes join and leave under load, with all kinds of faults or without any.
     GROWTH {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return growth(draw);
         }
     },
     /// Twenty groups on five nodes, with three or five replicas each.
     MANY_GROUPS {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             int replicas = draw.random.chance(0.5) ? 3 : 5;
             SimConfig config = SimConfig.ordinary(5, 20).withReplicas(replicas);
             return runWithFaults(draw, config, Faults.storm(draw.random), 10);
@@ -135,7 +133,7 @@ public enum Scenario {
     /// installation (rule R4).
     INSTALLS {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             int writes = draw.random.pick(List.of(1, 1, 4));
             SimConfig config = SimConfig.drawn(draw.random).withFrequentSnapshots(writes);
             return runWithFaults(draw, config, Faults.installs(draw.random), 10);
@@ -145,7 +143,7 @@ public enum Scenario {
     /// majority must keep a leader.
     DEGRADED {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             Degradation degradation = Degradation.drawn(draw.random);
             Shape shape = draw.shape(degradation.config(), Faults.NONE, 30);
             Simulation simulation = simulation(draw, shape.config()).startAll().startClients();
@@ -155,7 +153,7 @@ public enum Scenario {
     /// VShards move between groups, with all kinds of faults (rules R16 to R20).
     SHARDS {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return shards(draw);
         }
     },
@@ -163,21 +161,21 @@ public enum Scenario {
     /// kinds of faults.
     BALANCE {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return balance(draw);
         }
     },
     /// Nodes get a newer build one by one, and some return to the old one for a while.
     UPGRADE {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return upgrade(draw);
         }
     },
     /// All nodes of a cluster version below 7 stop, and start with the new build (rules O1 and O2).
     OLD_LOGS {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             Prng random = draw.random;
             SimConfig config =
                     SimConfig.drawn(random).resized(3, 1 + random.nextInt(3)).withReplicas(3);
@@ -191,7 +189,7 @@ public enum Scenario {
     /// faults.
     REPAIR {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             Prng random = draw.random;
             SimConfig drawn = SimConfig.drawn(random);
             SimConfig config = drawn.resized(drawn.nodes(), 1 + random.nextInt(2));
@@ -213,7 +211,7 @@ public enum Scenario {
     /// faults and during an upgrade.
     COORDINATION {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return new CoordinationRun(label(), draw).play();
         }
     },
@@ -223,8 +221,8 @@ public enum Scenario {
     /// No locked key may be woken, and no lock may remain.
     SERVICE_TRANSACTIONS {
         @Override
-        Simulation play(Draw draw) {
-            return ServiceRun.ofBank(label(), draw);
+        Simulation play(SeedDraw draw) {
+            return ServiceScenarios.ofBank(label(), draw);
         }
     },
     /// Like [#SERVICE_TRANSACTIONS], beside services whose commands and timers throw, or whose
@@ -233,8 +231,8 @@ public enum Scenario {
     /// The other services must continue, replicas must stay equal, and the logs must stop growing.
     SERVICE_FAILURES {
         @Override
-        Simulation play(Draw draw) {
-            return ServiceRun.ofFailures(label(), draw);
+        Simulation play(SeedDraw draw) {
+            return ServiceScenarios.ofFailures(label(), draw);
         }
     },
     /// A service outgrows the memory budget of one node, which also restarts.
@@ -243,30 +241,30 @@ public enum Scenario {
     /// deleted.
     SERVICE_BUDGET {
         @Override
-        Simulation play(Draw draw) {
-            return ServiceRun.ofGrowth(label(), draw);
+        Simulation play(SeedDraw draw) {
+            return ServiceScenarios.ofGrowth(label(), draw);
         }
     },
     /// Services are deployed with changed commands. That is harmless after a clean stop of all
     /// nodes, and otherwise reported soon.
     SERVICE_DEPLOYMENTS {
         @Override
-        Simulation play(Draw draw) {
-            return ServiceRun.ofDeployments(label(), draw);
+        Simulation play(SeedDraw draw) {
+            return ServiceScenarios.ofDeployments(label(), draw);
         }
     },
     /// Long transactions and slow snapshots never make a modest client fail.
     GREEDY_TRANSACTIONS {
         @Override
-        Simulation play(Draw draw) {
-            return ServiceRun.ofGreedyClients(label(), draw);
+        Simulation play(SeedDraw draw) {
+            return ServiceScenarios.ofGreedyClients(label(), draw);
         }
     },
     /// Replicas move by checkpoints because nodes join, leave or lose data. Moves are cancelled in
     /// any phase, and targets fail.
     MIGRATIONS {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return switch (draw.random.nextInt(6)) {
                 case 0, 1 -> growth(draw);
                 case 2, 3 -> failingTarget(draw);
@@ -276,14 +274,14 @@ public enum Scenario {
         }
 
         @Override
-        Simulation simulation(Draw draw, SimConfig config) {
+        Simulation simulation(SeedDraw draw, SimConfig config) {
             return simulation(draw, config, draw.build()).cancelMoves(draw.random.nextInt(8));
         }
     },
     /// Disks and engines that hang or crawl, on a minority or on all nodes.
     HUNG_DISK {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             int nodes = draw.random.pick(List.of(3, 3, 5));
             SimConfig config =
                     SimConfig.ordinary(nodes, 1 + draw.random.nextInt(3))
@@ -295,7 +293,7 @@ public enum Scenario {
     /// A replica that cannot fetch its snapshot, and then restores it slowly.
     LAGGING_REPLICA {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             SimConfig config =
                     SimConfig.ordinary(3, 1 + draw.random.nextInt(2)).withFrequentSnapshots(4);
             SimConfig reduced = draw.shape(config, Faults.NONE, 1).config();
@@ -305,7 +303,7 @@ public enum Scenario {
     /// Five nodes in three regions, of which one is lost.
     REGIONS {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             SimConfig config =
                     SimConfig.ordinary(5, 1 + draw.random.nextInt(3))
                             .withReplicas(draw.random.pick(List.of(3, 5)));
@@ -316,7 +314,7 @@ public enum Scenario {
     /// Any pattern of cut links, held for long. Clients are served directly or through a relay.
     CUT_LINKS {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             SimConfig config = draw.shape(CutLinksRun.config(draw.random), Faults.NONE, 1).config();
             return new CutLinksRun(simulation(draw, config), config, draw.random).play();
         }
@@ -324,7 +322,7 @@ public enum Scenario {
     /// Paths that begin to drop large packets silently.
     NARROW_PATHS {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             SimConfig config = draw.shape(CutLinksRun.config(draw.random), Faults.NONE, 1).config();
             return new NarrowPathsRun(simulation(draw, config), config, draw.random).play();
         }
@@ -332,7 +330,7 @@ public enum Scenario {
     /// Nodes rotate their keys during crashes and partitions.
     KEY_ROTATION {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             SimConfig usual = SimConfig.ordinary(draw.random.pick(List.of(3, 3, 5)), 1);
             SimConfig config = draw.shape(usual, Faults.NONE, 1).config();
             return new KeyRotationRun(simulation(draw, config), config, draw.random).play();
@@ -341,7 +339,7 @@ public enum Scenario {
     /// Clients with sessions take locks through any node, with late and repeated commands.
     CLIENT_SESSIONS {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             return new ClientSessionsRun(label(), draw).play();
         }
     },
@@ -350,7 +348,7 @@ public enum Scenario {
     /// (rules F1 to F5).
     ONE_CONFIGURATION {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             SimConfig config = draw.shape(SimConfig.ordinary(3, 1), Faults.NONE, 1).config();
             Simulation simulation = simulation(draw, config);
             new FormationRun(simulation.node(new NodeId(1)).world(), draw.random).play();
@@ -361,7 +359,7 @@ public enum Scenario {
     /// Lasting faults on a leader and on its followers: a group serves if some leader lets it.
     FAULT_PAIRS {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             int nodes = draw.random.pick(List.of(2, 3, 3, 3, 3, 5));
             SimConfig config =
                     SimConfig.ordinary(nodes, 1 + draw.random.nextInt(2)).withReplicas(nodes);
@@ -373,7 +371,7 @@ public enum Scenario {
     /// An observer tries to add users and nodes, while the voters restart (rule F6).
     OBSERVER {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             SimConfig config = draw.shape(SimConfig.ordinary(3, 1), Faults.NONE, 1).config();
             int build = draw.build();
             return new ObserverRun(simulation(draw, config, build), config, draw.random)
@@ -384,7 +382,7 @@ public enum Scenario {
     /// Several operators set the replication factor at once, with crashes and partitions.
     REPLICATION_FACTOR {
         @Override
-        Simulation play(Draw draw) {
+        Simulation play(SeedDraw draw) {
             Prng random = draw.random;
             SimConfig config =
                     SimConfig.ordinary(random.pick(List.of(3, 3, 5)), 1 + random.nextInt(3))
@@ -401,63 +399,13 @@ public enum Scenario {
         }
     };
 
-    /// Source of a run's random choices, and its trace.
-    static final class Draw {
-        final long seed;
-        final Prng random;
-        final SimTrace trace;
-        final Variant variant;
-        private @Nullable Shape drawn;
-        @Nullable Simulation played;
-
-        /// Distinguishes the clusters of one run; 0 for the first.
-        final long salt;
-
-        Draw(long seed, Variant variant, SimTrace trace) {
-            this(seed, variant, trace, 0);
-        }
-
-        Draw(long seed, Variant variant, SimTrace trace, long salt) {
-            this.salt = salt;
-            this.seed = seed;
-            this.variant = variant;
-            this.trace = trace;
-            // not the simulation's own sequence, so that the choices inside it are independent
-            random = new Prng(seed ^ salt ^ 0x5CE7A210L);
-        }
-
-        /// The size of the run: as drawn from the seed, reduced by the variant.
-        Shape shape(SimConfig config, Faults faults, int seconds) {
-            Faults all = variant.isHarsh() ? faults.harsher(random.separate()) : faults;
-            Shape shape = variant.reduce(new Shape(config, all, Duration.ofSeconds(seconds)));
-            drawn = shape;
-            return shape;
-        }
-
-        /// The build of a run without an upgrade: the latest, and for every fifth seed the one
-        /// before.
-        int build() {
-            return variant.isHarsh() && seed % 5 == 0 ? World.PREVIOUS_BUILD : World.NEW_BUILD;
-        }
-
-        /// The faults that have occurred so far.
-        List<FaultEvent> occurred() {
-            return played == null ? List.of() : played.occurred();
-        }
-
-        /// The result of [#shape]; null if it has not been called yet.
-        @Nullable Shape drawn() {
-            return drawn;
-        }
-    }
-
-    abstract Simulation play(Draw draw);
+    abstract Simulation play(SeedDraw draw);
 
     /// Runs the scenario with a seed.
     ///
     /// @throws Violation if a check fails
     public Report run(long seed) {
-        return run(new Draw(seed, Variant.AS_DRAWN, new SimTrace()));
+        return run(new SeedDraw(seed, Variant.AS_DRAWN, new SimTrace()));
     }
 
     /// Runs a seed as `--seed` takes it, such as `0x2a@1`.
@@ -467,7 +415,11 @@ public enum Scenario {
         return run(RecordedSeed.parse(seed).draw());
     }
 
-    Report run(Draw draw) {
+    NamedRun asNamed() {
+        return new NamedRun(label(), this::run);
+    }
+
+    Report run(SeedDraw draw) {
         return play(draw).report();
     }
 
@@ -486,7 +438,7 @@ public enum Scenario {
         return Optional.empty();
     }
 
-    Simulation runWithFaults(Draw draw, SimConfig config, Faults faults, int seconds) {
+    Simulation runWithFaults(SeedDraw draw, SimConfig config, Faults faults, int seconds) {
         Shape shape = draw.shape(config, faults, seconds);
         return simulation(draw, shape.config())
                 .startAll()
@@ -495,12 +447,12 @@ public enum Scenario {
                 .settle();
     }
 
-    Simulation damage(Draw draw) {
+    Simulation damage(SeedDraw draw) {
         SimConfig config = SimConfig.drawn(draw.random);
         return runWithFaults(draw, config, Faults.damage(draw.random, config.nodes()), 10);
     }
 
-    Simulation membership(Draw draw) {
+    Simulation membership(SeedDraw draw) {
         Prng random = draw.random;
         SimConfig drawn = SimConfig.drawn(random);
         SimConfig config = drawn.resized(5, 1 + random.nextInt(4)).withReplicas(3);
@@ -517,7 +469,7 @@ public enum Scenario {
                 .settle();
     }
 
-    Simulation upgrade(Draw draw) {
+    Simulation upgrade(SeedDraw draw) {
         Prng random = draw.random;
         SimConfig config = SimConfig.drawn(random);
         Faults storm = random.chance(0.3) ? Faults.NONE : Faults.storm(random).withLossesMax(0);
@@ -539,7 +491,7 @@ public enum Scenario {
         return simulation.storm(shape.faults(), Duration.ofSeconds(2)).settle();
     }
 
-    Simulation shards(Draw draw) {
+    Simulation shards(SeedDraw draw) {
         Prng random = draw.random;
         SimConfig drawn = SimConfig.drawn(random);
         SimConfig config = drawn.resized(3, 2 + random.nextInt(3)).withReplicas(3);
@@ -553,7 +505,7 @@ public enum Scenario {
                 .settle();
     }
 
-    Simulation balance(Draw draw) {
+    Simulation balance(SeedDraw draw) {
         Prng random = draw.random;
         SimConfig drawn = SimConfig.drawn(random);
         SimConfig config = drawn.resized(3, 1 + random.nextInt(3)).withReplicas(3);
@@ -574,7 +526,7 @@ public enum Scenario {
     }
 
     /// A cluster whose nodes all have the newest build.
-    private Simulation upgraded(Draw draw, Shape shape) {
+    private Simulation upgraded(SeedDraw draw, Shape shape) {
         return upgraded(simulation(draw, shape.config()).startAll(), shape.config().nodes());
     }
 
@@ -589,7 +541,7 @@ public enum Scenario {
                 Duration.ofSeconds(60));
     }
 
-    Simulation growth(Draw draw) {
+    Simulation growth(SeedDraw draw) {
         Prng random = draw.random;
         SimConfig drawn = SimConfig.drawn(random);
         SimConfig config = drawn.resized(3, 1 + random.nextInt(4)).withReplicas(3);
@@ -622,7 +574,7 @@ public enum Scenario {
     }
 
     /// A node joins, and is down for long while replicas move to it.
-    Simulation failingTarget(Draw draw) {
+    Simulation failingTarget(SeedDraw draw) {
         Prng random = draw.random;
         SimConfig config =
                 SimConfig.drawn(random)
@@ -666,18 +618,18 @@ public enum Scenario {
         return simulation.restart(dead).awaitPlacement();
     }
 
-    Simulation simulation(Draw draw, SimConfig config) {
+    Simulation simulation(SeedDraw draw, SimConfig config) {
         return simulation(
                 draw, config, draw.variant.isHarsh() ? draw.build() : World.PREVIOUS_BUILD);
     }
 
-    Simulation simulation(Draw draw, SimConfig config, int build) {
+    Simulation simulation(SeedDraw draw, SimConfig config, int build) {
         Simulation simulation = new Simulation(label(), draw, config, build);
         draw.played = simulation;
         return simulation;
     }
 
-    Simulation founding(Draw draw) {
+    Simulation founding(SeedDraw draw) {
         Prng random = draw.random;
         SimConfig drawn = SimConfig.drawn(random);
         SimConfig resized = drawn.resized(drawn.nodes(), 1 + random.nextInt(4));

@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// equal states, which finds services that use a clock, random numbers or the order of a hash map.
 public final class ServiceSimulation {
     /// Name of the system property that runs a single seed.
-    static final String SEED = "quorate.seed";
 
     private final @Nullable Services before;
+
     private final Services services;
     private final Supplier<? extends Model> model;
     private final long firstSeed;
@@ -144,7 +144,7 @@ public final class ServiceSimulation {
     ///
     /// @throws AssertionError at the first failure; the message names the seed
     public void run() {
-        String only = System.getProperty(SEED);
+        String only = System.getProperty(ServiceRun.SEED);
         if (only != null) {
             run(Long.decode(only));
             return;
@@ -168,7 +168,7 @@ public final class ServiceSimulation {
                     "seed 0x%x (-D%s=0x%x runs it alone): %s"
                             .formatted(
                                     seed,
-                                    SEED,
+                                    ServiceRun.SEED,
                                     seed,
                                     finding.isEmpty() ? failure.getMessage() : finding),
                     failure);
@@ -195,8 +195,8 @@ public final class ServiceSimulation {
 
     private void simulate(long seed, ServiceAudit audit) {
         new ServiceRun(
-                        "service",
-                        new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()),
+                        ServiceRun.OF_USERS,
+                        new SeedDraw(seed, Variant.AS_DRAWN, new SimTrace()),
                         services,
                         audit)
                 .play(model.get());

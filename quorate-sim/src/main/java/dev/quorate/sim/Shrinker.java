@@ -45,7 +45,7 @@ final class Shrinker {
 
     /// Runs a scenario.
     static @Nullable Failure play(NamedRun scenario, long seed, Variant variant) {
-        Scenario.Draw draw = new Scenario.Draw(seed, variant, new SimTrace());
+        SeedDraw draw = new SeedDraw(seed, variant, new SimTrace());
         try {
             scenario.run(draw);
             return null;

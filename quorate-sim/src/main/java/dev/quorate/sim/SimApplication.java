@@ -1,5 +1,6 @@
 package dev.quorate.sim;
 
+import dev.quorate.core.CoreOptions;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.gather.ViewBorrower;
@@ -22,8 +23,13 @@ public interface SimApplication {
     /// See [dev.quorate.api.StateMachineFactory#versionOf].
     int versionOf(Bytes command);
 
-    /// Sets up the core of a process before its first step.
-    default void configure(NodeCore core) {}
+    /// The options of a node that starts.
+    default CoreOptions configure(CoreOptions usual) {
+        return usual;
+    }
+
+    /// Sees the core of each start, before its first step.
+    default void observe(NodeCore core) {}
 
     /// A process has started, with this saved state of group 0.
     void started(NodeId node, MetadataView view);

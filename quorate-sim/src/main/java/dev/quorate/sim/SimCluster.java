@@ -36,12 +36,12 @@ public final class SimCluster {
     private static final Duration SLICE = Duration.ofMillis(2);
 
     private final String label;
-    private final Scenario.Draw draw;
+    private final SeedDraw draw;
     private @Nullable World world;
     private boolean prefersCompact;
     private boolean foundsStandby;
 
-    SimCluster(String label, Scenario.Draw draw) {
+    SimCluster(String label, SeedDraw draw) {
         this.label = label;
         this.draw = draw;
     }
@@ -77,8 +77,7 @@ public final class SimCluster {
         SimCluster other =
                 new SimCluster(
                         label,
-                        new Scenario.Draw(
-                                draw.seed, draw.variant, draw.trace, draw.random.nextLong()));
+                        new SeedDraw(draw.seed, draw.variant, draw.trace, draw.random.nextLong()));
         after(0, () -> accompany(other));
         return other;
     }

@@ -1,6 +1,5 @@
 package dev.quorate.sim;
 
-import dev.quorate.sim.Scenario.Draw;
 import dev.quorate.sim.Shrinker.Failure;
 import dev.quorate.sim.SimRequest.AfterFailure;
 import dev.quorate.sim.world.SimTrace;
@@ -99,7 +98,7 @@ public final class SimMain {
 
         List<NamedRun> known =
                 Stream.concat(
-                                Stream.of(Scenario.values()).map(NamedRun::of),
+                                Stream.of(Scenario.values()).map(Scenario::asNamed),
                                 further.stream().map(NamedRun::of))
                         .toList();
         if (Stream.of(arguments).anyMatch(List.of("--help", "-h")::contains)) {
@@ -160,7 +159,8 @@ public final class SimMain {
             }
             try {
                 Report report =
-                        run.scenario().run(new Draw(run.seed(), request.variant(), trace.fresh()));
+                        run.scenario()
+                                .run(new SeedDraw(run.seed(), request.variant(), trace.fresh()));
                 requireLatestVersion(report);
                 passed(run, report);
             } catch (Violation violation) {

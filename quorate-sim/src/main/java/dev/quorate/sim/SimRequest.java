@@ -91,9 +91,9 @@ record SimRequest(
                 case "--scenario" -> scenarios = scenarios(value, known);
                 case "--trace" -> trace = value;
                 case "--seed" -> first = RecordedSeed.parse(value);
-                case "--seeds" -> seeds = seed(value);
-                case "--events" -> events = seed(value);
-                case "--jobs" -> jobs = Math.clamp(seed(value), 1, JOBS_MAX);
+                case "--seeds" -> seeds = RecordedSeed.numberOf(value);
+                case "--events" -> events = RecordedSeed.numberOf(value);
+                case "--jobs" -> jobs = Math.clamp(RecordedSeed.numberOf(value), 1, JOBS_MAX);
                 case "--with" -> variant = Variant.parse(value);
                 case "--for" -> {
                     limit = duration(value);
@@ -142,17 +142,6 @@ record SimRequest(
                                             .collect(Collectors.joining(" "))));
         }
         return found;
-    }
-
-    static long seed(String text) {
-        try {
-            return text.startsWith("0x")
-                    ? Long.parseUnsignedLong(text, 2, text.length(), 16)
-                    : Long.parseLong(text);
-        } catch (NumberFormatException malformed) {
-            throw new IllegalArgumentException(
-                    text + " is not a number; give decimal or 0x… digits", malformed);
-        }
     }
 
     private static Duration duration(String text) {

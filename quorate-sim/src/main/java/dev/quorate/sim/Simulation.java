@@ -73,10 +73,10 @@ public final class Simulation {
 
     /// Creates the founders, with nodes that support only the cluster versions up to `build`.
     public Simulation(String scenario, long seed, SimConfig config, int build) {
-        this(scenario, new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()), config, build);
+        this(scenario, new SeedDraw(seed, Variant.AS_DRAWN, new SimTrace()), config, build);
     }
 
-    Simulation(String scenario, Scenario.Draw draw, SimConfig config, int build) {
+    Simulation(String scenario, SeedDraw draw, SimConfig config, int build) {
         this(worldOf(scenario, draw, config, build), Workload::new);
     }
 
@@ -101,7 +101,7 @@ public final class Simulation {
         repairs = new RepairOperator(world, nodes, operator, invariants.divergence);
     }
 
-    private static World worldOf(String scenario, Scenario.Draw draw, SimConfig config, int build) {
+    private static World worldOf(String scenario, SeedDraw draw, SimConfig config, int build) {
         World world =
                 new World(
                         scenario,

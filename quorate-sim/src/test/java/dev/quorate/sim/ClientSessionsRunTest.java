@@ -14,7 +14,7 @@ class ClientSessionsRunTest {
     private static ClientSessionsRun run(long seed) {
         return new ClientSessionsRun(
                 Scenario.CLIENT_SESSIONS.label(),
-                new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()));
+                new SeedDraw(seed, Variant.AS_DRAWN, new SimTrace()));
     }
 
     @ParameterizedTest

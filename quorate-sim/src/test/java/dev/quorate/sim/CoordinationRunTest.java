@@ -15,8 +15,7 @@ class CoordinationRunTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     void coordinationKeepsItsInvariants(long seed) {
         Simulation run =
-                Scenario.COORDINATION.play(
-                        new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()));
+                Scenario.COORDINATION.play(new SeedDraw(seed, Variant.AS_DRAWN, new SimTrace()));
 
         assertThat(run.newestView().version()).isEqualTo(ClusterVersion.LATEST);
         assertThat(run.newestView().catalogEntriesApplied()).isPositive();

@@ -74,7 +74,7 @@ class MigrationScenarioTest {
                                 "n4 does not answer, or its replica has lost data"));
         for (long seed = 1; seed <= 60 && !missing.isEmpty(); seed++) {
             Scenario.MIGRATIONS
-                    .play(new Scenario.Draw(seed, Variant.AS_DRAWN, new SimTrace()))
+                    .play(new SeedDraw(seed, Variant.AS_DRAWN, new SimTrace()))
                     .newestView()
                     .migrations()
                     .ended()

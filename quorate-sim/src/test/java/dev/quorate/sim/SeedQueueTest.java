@@ -7,8 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SeedQueueTest {
-    private static final NamedRun CHEAP = NamedRun.of(Scenario.CALM);
-    private static final NamedRun COSTLY = NamedRun.of(Scenario.STORM);
+    private static final NamedRun CHEAP = Scenario.CALM.asNamed();
+    private static final NamedRun COSTLY = Scenario.STORM.asNamed();
 
     @Test
     void aCheapScenarioGetsFurtherSeedsUntilItHasEnoughEvents() {

@@ -2,7 +2,6 @@ package dev.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.sim.Scenario.Draw;
 import dev.quorate.sim.world.SimTrace;
 import dev.quorate.sim.world.Variant;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +19,7 @@ class ShardMovesTest {
         int merged = 0;
         for (long seed = 1; seed <= Long.getLong("seeds", 20); seed++) {
             Simulation played =
-                    Scenario.SHARDS.play(new Draw(seed, Variant.AS_DRAWN, new SimTrace()));
+                    Scenario.SHARDS.play(new SeedDraw(seed, Variant.AS_DRAWN, new SimTrace()));
             moved += played.shards.moved();
             merged += played.shards.merged();
         }
@@ -34,7 +33,7 @@ class ShardMovesTest {
         int splits = 0;
         for (long seed = 1; seed <= Long.getLong("seeds", 20); seed++) {
             Simulation played =
-                    Scenario.BALANCE.play(new Draw(seed, Variant.AS_DRAWN, new SimTrace()));
+                    Scenario.BALANCE.play(new SeedDraw(seed, Variant.AS_DRAWN, new SimTrace()));
             decisions += played.shards.load.decisions();
             splits += played.shards.load.splits();
         }

@@ -2,7 +2,6 @@ package dev.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.sim.Scenario.Draw;
 import dev.quorate.sim.Shrinker.Failure;
 import dev.quorate.sim.Violation.LivenessViolation;
 import dev.quorate.sim.Violation.SafetyViolation;
@@ -25,7 +24,7 @@ class ShrinkerTest {
 
     /// Fails if a process has restarted and there are at least two clients.
     private static @Nullable Failure withPlantedBug(long seed, Variant variant) {
-        Draw draw = new Draw(seed, variant, new SimTrace());
+        SeedDraw draw = new SeedDraw(seed, variant, new SimTrace());
         Report report = Scenario.CRASHES.run(draw);
         Shape shape = draw.drawn();
         if (shape == null || report.restarts() == 0 || shape.config().load().clients() < 2) {
@@ -84,7 +83,7 @@ class ShrinkerTest {
         Variant withFewerFaults = found.variant().withFewerFaults(found.occurred()).getLast();
 
         assertThat(withFewerFaults.strikes()).contains(fewer);
-        Draw draw = new Draw(1, withFewerFaults, new SimTrace());
+        SeedDraw draw = new SeedDraw(1, withFewerFaults, new SimTrace());
         Scenario.CRASHES.run(draw);
         assertThat(draw.occurred()).isEqualTo(fewer);
     }

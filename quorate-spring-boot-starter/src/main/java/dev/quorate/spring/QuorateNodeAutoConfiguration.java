@@ -202,7 +202,8 @@ public class QuorateNodeAutoConfiguration {
         HealthIndicator quorateHealthIndicator(Quorate node) {
             return () -> {
                 Lifecycle state = node.lifecycle();
-                String why = state.serving() ? node.health().whyNotReady() : state.describe();
+                String why =
+                        state.serving() ? node.internal().health().whyNotReady() : state.describe();
                 return (why.isEmpty() ? Health.up() : Health.down().withDetail("cause", why))
                         .withDetail("node", node.view().self().toString())
                         .withDetail("state", state.describe())

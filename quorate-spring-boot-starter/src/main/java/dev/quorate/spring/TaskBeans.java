@@ -111,7 +111,7 @@ final class TaskBeans
     public void close() {
         if (hasTasks) {
             hasTasks = false;
-            node.entityClient().outbox().ifPresent(OutboxHost::drain);
+            node.internal().entityClient().outbox().ifPresent(OutboxHost::drain);
         }
     }
 }

@@ -6,11 +6,11 @@ import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.Upgrade;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.UnknownException;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.ArchiveDrain;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.ArchiveTiming;
@@ -113,7 +113,7 @@ public final class BackupJobs implements AutoCloseable {
     }
 
     private void requireOpen() {
-        ClosedState closed = node.closed();
+        ClosedState closed = node.internal().closed();
         if (closed != null) {
             throw new IllegalArgumentException(StandbyJobs.sentence(closed.refusal()));
         }
@@ -135,7 +135,7 @@ public final class BackupJobs implements AutoCloseable {
     /// Begins a backup for the schedule or the archive, unless another job or a restore runs.
     synchronized void backupIfIdle(TargetAddress target, Duration spared) {
         if (isIdle()
-                && node.closed() == null
+                && node.internal().closed() == null
                 && RestoreState.in(node.settings().all().now()) == null) {
             int keep = duties.keepIn(target);
             start("backup", target, () -> write(target, keep, spared));
@@ -297,7 +297,10 @@ public final class BackupJobs implements AutoCloseable {
         catalog.requireTarget(node.view().cluster());
         BackupTargets.probe(catalog.root());
         new LocationClaim(catalog, node.view().cluster())
-                .take(DirectoryDrafts.of(catalog), node.scheduler(), ArchiveTiming.DEFAULT);
+                .take(
+                        DirectoryDrafts.of(catalog),
+                        node.internal().scheduler(),
+                        ArchiveTiming.DEFAULT);
         return catalog;
     }
 
@@ -308,7 +311,7 @@ public final class BackupJobs implements AutoCloseable {
     private static void refusing(Change change) throws IOException {
         try {
             change.run();
-        } catch (BackupFailed | WholeState.Failed | RejectedException | UnknownException refused) {
+        } catch (BackupFailed | BackupCut.Failed | RejectedException | UnknownException refused) {
             throw new IllegalArgumentException(refused.getMessage(), refused);
         }
     }
@@ -403,7 +406,8 @@ public final class BackupJobs implements AutoCloseable {
                                     Objects.toString(duties.archiveTarget(), "none"),
                                     schedule == null ? "none" : schedule.target()));
         }
-        boolean isSealed = node.closed() instanceof HandOverState handOver && handOver.isSealed();
+        boolean isSealed =
+                node.internal().closed() instanceof HandOverState handOver && handOver.isSealed();
         if (isArchived && !isSealed) {
             requireOpen(); // the end of a hand-over needs the archive
         }
@@ -533,7 +537,7 @@ public final class BackupJobs implements AutoCloseable {
             if (!StateRestore.of(node).cancel() && !wasRunning) {
                 throw new IllegalArgumentException("No restore is incomplete.");
             }
-        } catch (WholeState.Failed failed) {
+        } catch (BackupCut.Failed failed) {
             throw new IllegalArgumentException(
                     "The restore is not cancelled yet: " + failed.getMessage() + ".", failed);
         }
@@ -588,7 +592,7 @@ public final class BackupJobs implements AutoCloseable {
         String sentence;
         try {
             sentence = counters.unlessCancelled(work);
-        } catch (BackupFailed | WholeState.Failed | RejectedException | UnknownException expected) {
+        } catch (BackupFailed | BackupCut.Failed | RejectedException | UnknownException expected) {
             state = "failed";
             sentence = String.valueOf(expected.getMessage());
             LOG.warn("The {} has failed: {}", progress().kind(), PrintableText.line(sentence));

@@ -1,8 +1,8 @@
 package dev.quorate.admin.backup;
 
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.StateRestore;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.BackupDrafts;
 import dev.quorate.node.archive.BackupFiles;
@@ -55,7 +55,7 @@ final class BackupWriter {
                 BackupFiles files = new BackupFiles(draft, parent.keys());
                 List<BackupCatalog.Entry> others = drafts.links() ? parent.all() : List.of();
                 return write(files, !others.isEmpty() && files.reuse(others.getLast().backup()));
-            } catch (WholeState.Failed failed) {
+            } catch (BackupCut.Failed failed) {
                 if (attempt == ATTEMPTS || StateRestore.of(node).incomplete() != null) {
                     throw failed;
                 }

@@ -259,7 +259,7 @@ final class ClusterDuties implements AutoCloseable {
         closing.countDown();
         backups.close();
         SegmentArchive own = archive;
-        if (own != null && own.progress().isOn() && node.closed() == null) {
+        if (own != null && own.progress().isOn() && node.internal().closed() == null) {
             drainBriefly(own);
         }
         synchronized (changing) {

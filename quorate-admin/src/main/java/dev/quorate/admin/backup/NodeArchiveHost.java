@@ -1,13 +1,13 @@
 package dev.quorate.admin.backup;
 
 import dev.quorate.metadata.ObserverRights;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.StateRestore;
 import dev.quorate.node.UnknownException;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.BackupDrafts;
 import dev.quorate.node.backup.ArchiveClient;
@@ -25,13 +25,13 @@ final class NodeArchiveHost implements StandbyHost {
 
     private final Quorate node;
     private final BackupJobs jobs;
-    private final WholeState state;
+    private final BackupCut state;
     private final ClusterExport export;
 
     NodeArchiveHost(Quorate node, BackupJobs jobs) {
         this.node = node;
         this.jobs = jobs;
-        state = WholeState.of(node);
+        state = BackupCut.of(node);
         export = new ClusterExport(node);
     }
 
@@ -42,11 +42,11 @@ final class NodeArchiveHost implements StandbyHost {
 
     @Override
     public Scheduler scheduler() {
-        return node.scheduler();
+        return node.internal().scheduler();
     }
 
     @Override
-    public WholeState state() {
+    public BackupCut state() {
         return state;
     }
 

@@ -2,9 +2,9 @@ package dev.quorate.admin.backup;
 
 import dev.quorate.admin.olddata.ChangeFiles;
 import dev.quorate.metadata.ArchiveSettings;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.Scheduler;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.ArchiveDrain;
 import dev.quorate.node.archive.ArchiveDriver;
 import dev.quorate.node.archive.ArchiveHost;
@@ -93,7 +93,7 @@ final class SegmentArchive implements AutoCloseable {
                 continueFiles();
             }
             return isHere();
-        } catch (IOException | BackupFailed | WholeState.Failed later) {
+        } catch (IOException | BackupFailed | BackupCut.Failed later) {
             LOG.debug("The archive in {} is not upgraded yet", plan.target(), later);
             return false;
         }

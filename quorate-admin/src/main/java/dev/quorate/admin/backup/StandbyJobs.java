@@ -3,7 +3,7 @@ package dev.quorate.admin.backup;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.StandbyState;
-import dev.quorate.node.WholeState;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.archive.SavedUsers;
@@ -60,7 +60,7 @@ public final class StandbyJobs implements AutoCloseable {
     private static String refusing(Command command) throws IOException {
         try {
             return command.run();
-        } catch (BackupFailed | WholeState.Failed refused) {
+        } catch (BackupFailed | BackupCut.Failed refused) {
             throw new IllegalArgumentException(
                     sentence(String.valueOf(refused.getMessage())), refused);
         }

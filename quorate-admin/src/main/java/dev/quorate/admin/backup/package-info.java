@@ -2,7 +2,7 @@
 /// them, and their way into a new cluster.
 ///
 /// Start with [dev.quorate.admin.backup.BackupJobs]; the cut is made by
-/// [dev.quorate.node.WholeState]. The archive is written by `SegmentArchive`; see
+/// [dev.quorate.node.BackupCut]. The archive is written by `SegmentArchive`; see
 /// `docs/adr/0092-archive-segments.md`.
 ///
 /// Together they give point-in-time recovery: base backups, and continuous archiving. The archive

@@ -107,7 +107,7 @@ public final class EventRecorder implements AutoCloseable {
         if (metadata != null && !metadata.replicas().contains(view.self()) && !hasOpenProblems()) {
             return;
         }
-        ProblemList list = node.health().problems();
+        ProblemList list = node.internal().health().problems();
         List<NodeId> silent =
                 view.nodes().stream()
                         .map(ClusterView.Node::id)

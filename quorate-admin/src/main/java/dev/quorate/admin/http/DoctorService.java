@@ -8,8 +8,8 @@ import dev.quorate.admin.events.EventRecorder;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.NodeStatus;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.KnownPeer;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
@@ -49,7 +49,7 @@ public final class DoctorService implements HttpService, EventRecorder.LinkDiagn
     /// Begins to answer the other nodes.
     public void start() {
         firstPeers =
-                ClusterCatalog.load(new NodeDirectory(node.config().directory()).catalog()).peers();
+                MembershipFile.load(new NodeDirectory(node.config().directory()).catalog()).peers();
         node.queries().replace(operation);
     }
 
@@ -86,7 +86,11 @@ public final class DoctorService implements HttpService, EventRecorder.LinkDiagn
                     .map(one -> new NodeStatus.Link(one.id(), one.links(), one.linkUp()))
                     .toList();
         }
-        List<NodeId> up = node.links().stream().filter(LinkStats::up).map(LinkStats::peer).toList();
+        List<NodeId> up =
+                node.internal().links().stream()
+                        .filter(LinkStats::up)
+                        .map(LinkStats::peer)
+                        .toList();
         return firstPeers.stream()
                 .filter(peer -> !peer.id().equals(view.self()))
                 .map(peer ->
@@ -176,7 +180,7 @@ public final class DoctorService implements HttpService, EventRecorder.LinkDiagn
 
         @Override
         public Reading run(Long request, Budget budget) {
-            return new Reading(Examiner.wallMicros(), node.snapshotPort());
+            return new Reading(Examiner.wallMicros(), node.internal().snapshotPort());
         }
     }
 }

@@ -84,7 +84,7 @@ public final class EntitiesService implements HttpService {
     private EntitiesDocument list() {
         try {
             return new EntitiesDocument(
-                    node.entityClient().sizes().entrySet().stream()
+                    node.internal().entityClient().sizes().entrySet().stream()
                             .filter(one -> !OutboxReport.isOfOutbox(one.getKey()))
                             .map(one ->
                                     new ListedType(
@@ -100,7 +100,7 @@ public final class EntitiesService implements HttpService {
     }
 
     private List<ListedBackfill> backfills() {
-        return node.entityClient().backfills().stream()
+        return node.internal().entityClient().backfills().stream()
                 .map(one ->
                         new ListedBackfill(
                                 one.type(),
@@ -119,7 +119,8 @@ public final class EntitiesService implements HttpService {
                     "An entity needs \"type\" and \"key\", and \"limit\" must not be negative.");
         }
         try {
-            return new EntityDocument(node.entityClient().show(which.type(), which.key(), limit));
+            return new EntityDocument(
+                    node.internal().entityClient().show(which.type(), which.key(), limit));
         } catch (EntityException | RejectedException | UnknownException failure) {
             throw new IOException(
                     "The entity cannot be shown: " + failure.getMessage() + ".", failure);
@@ -133,7 +134,9 @@ public final class EntitiesService implements HttpService {
             throw new IOException("An entity needs \"type\" and \"key\".");
         }
         return new DeletedDocument(
-                attempt("The entity is not deleted", () -> node.entityClient().delete(type, key))
+                attempt(
+                                "The entity is not deleted",
+                                () -> node.internal().entityClient().delete(type, key))
                         ? 1
                         : 0);
     }
@@ -143,7 +146,7 @@ public final class EntitiesService implements HttpService {
         var removed =
                 attempt(
                         "Not all entities are deleted",
-                        () -> node.entityClient().deletePartOf(type));
+                        () -> node.internal().entityClient().deletePartOf(type));
         return new DeletedDocument(removed.entities(), removed.others());
     }
 
@@ -152,7 +155,9 @@ public final class EntitiesService implements HttpService {
         String type = typeOf(which);
         int limit = Objects.requireNonNullElse(which.limit(), ELEMENTS);
         List<FailedTimer> timers = new ArrayList<>();
-        attempt("The timers cannot be listed", () -> node.entityClient().failedTimers(type, limit))
+        attempt(
+                        "The timers cannot be listed",
+                        () -> node.internal().entityClient().failedTimers(type, limit))
                 .forEach((key, failure) ->
                         timers.add(
                                 new FailedTimer(

@@ -84,7 +84,7 @@ public final class ForwardingService implements HttpService {
             document = other == null ? null : GroupsDocument.of(node).withLoadOf(other);
         } else if (route.equals(AdminApi.VSHARDS)) {
             VShardsDocument other = fromMetadataLeader(AdminApi.VSHARDS);
-            VShardsDocument own = VShardsDocument.of(node.view(), node.load());
+            VShardsDocument own = VShardsDocument.of(node.view(), node.internal().load());
             document =
                     other == null
                             ? null

@@ -134,7 +134,7 @@ public record GroupsDocument(
     }
 
     private static Map<GroupId, Load> loads(Quorate node) {
-        ClusterLoad known = node.load();
+        ClusterLoad known = node.internal().load();
         if (!known.isKnown()) {
             return Map.of();
         }

@@ -33,7 +33,7 @@ public final class HistoryService implements HttpService, AutoCloseable {
 
     /// Begins to record.
     public void start() {
-        Fetch own = new Fetch(new RequestHistory(nowSeconds(), node.clientDurations()));
+        Fetch own = new Fetch(new RequestHistory(nowSeconds(), node.internal().clientDurations()));
         fetch = own;
         node.queries().replace(own);
         Thread.ofVirtual().name("quorate-history").start(() -> sample(own.history()));
@@ -44,7 +44,7 @@ public final class HistoryService implements HttpService, AutoCloseable {
             while (!closed.await(
                     STEP_MILLIS - System.currentTimeMillis() % STEP_MILLIS,
                     TimeUnit.MILLISECONDS)) {
-                history.record(nowSeconds(), node.clientDurations());
+                history.record(nowSeconds(), node.internal().clientDurations());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

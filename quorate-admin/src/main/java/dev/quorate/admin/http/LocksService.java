@@ -5,8 +5,8 @@ import dev.quorate.metadata.QueuedClaim;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryTable;
 import dev.quorate.metadata.TimedHold;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.WholeState;
 import dev.quorate.types.RedactableText;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
@@ -74,7 +74,7 @@ public final class LocksService implements HttpService {
                                 marked(
                                         list(
                                                 node.metadata().view(),
-                                                WholeState.of(node).nowMicros(),
+                                                BackupCut.of(node).nowMicros(),
                                                 request.parameter("name").orElse("")))));
     }
 

@@ -124,7 +124,7 @@ public final class OutboxService implements HttpService {
     }
 
     private OutboxDocument summary() {
-        OutboxHost outbox = node.entityClient().outbox().orElse(null);
+        OutboxHost outbox = node.internal().entityClient().outbox().orElse(null);
         if (outbox == null) {
             return new OutboxDocument(List.of(), List.of(), "", "", List.of());
         }
@@ -157,7 +157,8 @@ public final class OutboxService implements HttpService {
     }
 
     private OutboxHost outbox() throws IOException {
-        return node.entityClient()
+        return node.internal()
+                .entityClient()
                 .outbox()
                 .orElseThrow(() ->
                         new IOException("This cluster hosts no entities, so it has no outboxes."));

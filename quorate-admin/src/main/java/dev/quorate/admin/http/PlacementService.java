@@ -46,7 +46,7 @@ public final class PlacementService implements HttpService {
 
     private Done changeLayout(boolean isCompact) {
         if (isCompact) {
-            node.vshards().compact(node.load());
+            node.vshards().compact(node.internal().load());
         } else {
             node.vshards().spread();
         }

@@ -64,7 +64,7 @@ public record PlanDocument(
     }
 
     static PlanDocument of(Quorate node) {
-        ClusterLoad load = node.load();
+        ClusterLoad load = node.internal().load();
         Long leader = null;
         for (ClusterView.Group group : node.view().groups()) {
             if (group.id().equals(GroupId.METADATA) && group.leader() != null) {
@@ -72,7 +72,7 @@ public record PlanDocument(
             }
         }
         String advice =
-                node.entityClient().outbox().isEmpty()
+                node.internal().entityClient().outbox().isEmpty()
                         ? ""
                         : Layout.advice(node.metadata().view(), load);
         return new PlanDocument(

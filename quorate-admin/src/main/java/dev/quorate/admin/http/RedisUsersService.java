@@ -2,7 +2,7 @@ package dev.quorate.admin.http;
 
 import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.api.Outcome;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Credentials;

@@ -137,7 +137,8 @@ public final class StandbyService implements HttpService {
     @Override
     public void routing(HttpRules rules) {
         AdminApi.STANDBY.serve(
-                rules, () -> StandbyDocument.of(node.metadata().view(), node.clusterMicros()));
+                rules,
+                () -> StandbyDocument.of(node.metadata().view(), node.internal().clusterMicros()));
         AdminApi.STANDBY_FOLLOW.serve(rules, (_, body) -> follow(body));
         AdminApi.STANDBY_PROMOTE.serve(
                 rules,

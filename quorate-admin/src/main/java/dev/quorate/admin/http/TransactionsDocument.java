@@ -1,8 +1,8 @@
 package dev.quorate.admin.http;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.health.StuckTransactions;

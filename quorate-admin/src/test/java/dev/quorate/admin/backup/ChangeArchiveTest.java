@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.backup.RowChange;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.KvStateMachines;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.Expiry;
@@ -26,8 +26,8 @@ import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.BackupVerification;
 import dev.quorate.metadata.TaskPause;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.ArchiveClient;
 import dev.quorate.node.backup.ChangesMissed;
 import dev.quorate.node.backup.ReplicaFollower;
@@ -100,7 +100,7 @@ class ChangeArchiveTest {
                 await("the hole is a problem")
                         .atMost(LIMIT)
                         .until(() ->
-                                node.health().problems().problems().stream()
+                                node.internal().health().problems().problems().stream()
                                         .anyMatch(one -> one.kind() == Problem.Kind.ARCHIVE_HOLE));
                 assertThat(ArchiveHole.in(node.settings().all().now())).hasSize(1);
                 third = set(node, KEY, "third");
@@ -277,7 +277,7 @@ class ChangeArchiveTest {
                             new ArchiveClient(node),
                             node.view().self(),
                             new ReplicaFollower.Bounds(100_000, Duration.ZERO),
-                            ArchiveSettings.lineage(WholeState.of(node).view()),
+                            ArchiveSettings.lineage(BackupCut.of(node).view()),
                             0);
             assertThat(follower.round().changes()).isEmpty();
             set(node, KEY, "x".repeat(40_000));

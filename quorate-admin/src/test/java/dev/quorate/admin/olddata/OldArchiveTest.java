@@ -33,7 +33,7 @@ class OldArchiveTest {
         Path backups = directory.resolve("backups");
         try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
                 Quorate node = Quorate.startSingle(directory.resolve("node"), machines)) {
-            long endMicros = node.clusterMicros();
+            long endMicros = node.internal().clusterMicros();
             String sequence;
             try (ChangeWriter old = new ChangeWriter(backups)) {
                 old.write(List.of(), endMicros);

@@ -15,9 +15,9 @@ import dev.quorate.app.doctor.OfflineDoctor.PlannedPeer;
 import dev.quorate.node.address.Addresses;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.config.SettingKey;
-import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.FoundingTicket;
 import dev.quorate.node.directory.KnownPeer;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
@@ -181,7 +181,7 @@ public final class DoctorCommand implements Callable<Integer> {
         NodeDirectory node = new NodeDirectory(directory);
         OfflineDoctor doctor;
         if (peers.isEmpty() && Files.exists(node.catalog())) {
-            ClusterCatalog catalog = ClusterCatalog.load(node.catalog());
+            MembershipFile catalog = MembershipFile.load(node.catalog());
             doctor = ofNode(config, catalog.self(), catalog.peers());
         } else if (peers.isEmpty() && Files.exists(node.ticket())) {
             FoundingTicket ticket = FoundingTicket.load(node.ticket());

@@ -69,8 +69,8 @@ final class ImportTarget implements AutoCloseable {
                 .forEach(Replies::number);
     }
 
-    /// Reads written keys back, and returns those that differ. Each of them was written once more
-    /// before: a command with an unknown outcome may have taken effect after its repetition.
+    /// Rewrites differing keys once, then compares again, and returns those that still differ. A
+    /// command with an unknown outcome may have taken effect after its repetition.
     List<KeyProblem> verify(List<RdbKey> keys) {
         List<RdbKey> different = compare(keys).stream().map(KeyProblem::key).toList();
         List<KeyProblem> problems = new ArrayList<>(write(different));

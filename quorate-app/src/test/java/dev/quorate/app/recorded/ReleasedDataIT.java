@@ -111,7 +111,10 @@ class ReleasedDataIT {
             try (Quorate node = Quorate.start(QuorateConfig.load(home), changed)) {
                 await().atMost(Duration.ofMinutes(1))
                         .until(() ->
-                                node.health().whyNotReady().contains("before cluster version 6"));
+                                node.internal()
+                                        .health()
+                                        .whyNotReady()
+                                        .contains("before cluster version 6"));
             }
 
             RecordedProgram former = new RecordedEntities();

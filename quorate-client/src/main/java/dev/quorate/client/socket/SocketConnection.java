@@ -43,7 +43,7 @@ final class SocketConnection {
     private final BlockingQueue<byte[]> unsent = new LinkedBlockingQueue<>();
     private final Thread writer;
 
-    /// @param ended gets the cause, and whether another try would fail, too; perhaps twice
+    /// @param ended called with the cause, and whether it is permanent. May be called twice
     SocketConnection(
             String address,
             @Nullable Supplier<SSLContext> tls,

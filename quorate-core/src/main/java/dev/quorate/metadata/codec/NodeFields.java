@@ -3,7 +3,7 @@ package dev.quorate.metadata.codec;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.nio.ByteBuffer;
@@ -60,7 +60,7 @@ final class NodeFields {
         String clientAddress = from.text(5);
         SortedMap<String, String> addresses = from.texts(6);
         SortedMap<String, String> labels = from.texts(7);
-        WireRange wire = new WireRange(from.count(8), from.count(9));
+        VersionRange wire = new VersionRange(from.count(8), from.count(9));
         long incarnation = from.number(10);
         return new NodeInfo(
                 id,

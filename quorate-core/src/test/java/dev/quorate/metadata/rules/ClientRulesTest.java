@@ -29,7 +29,7 @@ import dev.quorate.metadata.Samples;
 import dev.quorate.metadata.TimedHold;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.UnknownFields;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterVersion;
 import java.util.List;
@@ -284,7 +284,7 @@ class ClientRulesTest {
     }
 
     private static MetadataView clusterAtLatestVersion() {
-        NodeInfo node = Samples.node(1).withWire(new WireRange(1, ClusterVersion.LATEST));
+        NodeInfo node = Samples.node(1).withWire(new VersionRange(1, ClusterVersion.LATEST));
         return Samples.applied(
                         MetadataState.EMPTY, Founding.batch(Samples.CLUSTER, List.of(node), 1, 1))
                 .view();
@@ -296,7 +296,7 @@ class ClientRulesTest {
                     new TopologyChange.Rejoin(
                             Samples.node(id)
                                     .withIncarnation(1)
-                                    .withWire(new WireRange(1, version))));
+                                    .withWire(new VersionRange(1, version))));
         }
         apply(new MetadataEntry.ClusterVersionBump(state.view().version(), version));
     }

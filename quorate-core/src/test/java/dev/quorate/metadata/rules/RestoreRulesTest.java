@@ -16,7 +16,7 @@ import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.RestoreState.Stage;
 import dev.quorate.metadata.RestoreStep;
 import dev.quorate.metadata.VShardMove;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.ClusterVersion;
 import java.util.List;
@@ -35,7 +35,7 @@ public class RestoreRulesTest {
                 MetadataState.EMPTY,
                 Founding.batch(
                         new ClusterId(1, 2),
-                        List.of(node(1).withWire(new WireRange(1, version))),
+                        List.of(node(1).withWire(new VersionRange(1, version))),
                         2,
                         1));
     }

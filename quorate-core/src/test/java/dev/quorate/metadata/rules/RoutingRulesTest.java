@@ -33,7 +33,7 @@ import dev.quorate.metadata.RoutingChange.ReportQuarantine;
 import dev.quorate.metadata.RoutingTable;
 import dev.quorate.metadata.Samples;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.metadata.codec.MetadataStateCodec;
 import dev.quorate.types.Member;
 import java.util.List;
@@ -109,13 +109,13 @@ class RoutingRulesTest {
 
     @Test
     void removedGroupsCountOnlyInOldClusters() {
-        List<NodeInfo> nodes = List.of(node(1).withWire(new WireRange(1, 2)));
+        List<NodeInfo> nodes = List.of(node(1).withWire(new VersionRange(1, 2)));
         MetadataState full =
                 applied(
                         MetadataState.EMPTY,
                         Founding.batch(Samples.CLUSTER, nodes, 1024, 1),
                         new TopologyChange.Rejoin(
-                                node(1).withIncarnation(1).withWire(new WireRange(1, 3))));
+                                node(1).withIncarnation(1).withWire(new VersionRange(1, 3))));
         for (int group = 1025; group < RoutingTable.GROUPS_MAX; group++) {
             full = applied(full, placement(group));
         }

@@ -28,7 +28,7 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.Samples;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -262,9 +262,9 @@ class TopologyRulesTest {
         // when, then
         assertRejected(
                 state,
-                new TopologyChange.Join(node(7).withWire(new WireRange(1, 2))),
+                new TopologyChange.Join(node(7).withWire(new VersionRange(1, 2))),
                 Code.VERSION_MISMATCH);
-        applied(state, new TopologyChange.Join(node(7).withWire(new WireRange(2, 4))));
+        applied(state, new TopologyChange.Join(node(7).withWire(new VersionRange(2, 4))));
     }
 
     @Test
@@ -273,7 +273,7 @@ class TopologyRulesTest {
         MetadataState state =
                 applied(
                         EMPTY,
-                        new TopologyChange.Join(node(1).withWire(new WireRange(1, 3))),
+                        new TopologyChange.Join(node(1).withWire(new VersionRange(1, 3))),
                         new MetadataEntry.ClusterVersionBump(0, 2));
 
         // when, then

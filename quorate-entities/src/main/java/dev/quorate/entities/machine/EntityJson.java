@@ -1,5 +1,6 @@
 package dev.quorate.entities.machine;
 
+import dev.quorate.entity.EntityChecks;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.wire.EntityResult;
@@ -24,7 +25,7 @@ final class EntityJson {
     static EntityResult of(ReadHandle entity, int elementsMax) {
         try {
             return new EntityResult.Value(
-                    EntityLimits.require(
+                    EntityChecks.require(
                             Bytes.utf8(tree(entity, elementsMax).toString()),
                             EntityLimits.READ_REPLY_BYTES,
                             "the entity"));

@@ -19,7 +19,7 @@ import dev.quorate.kv.machine.RowMachine;
 import dev.quorate.kv.machine.RowStorage;
 import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.kv.transfer.RowWrites;
-import dev.quorate.node.Cluster;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.call.HandlerContext;
@@ -227,7 +227,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     }
 
     @Override
-    public OutboxHost startOutbox(Cluster cluster, ClientNode client, GroupZero zero) {
+    public OutboxHost startOutbox(ServedCluster cluster, ClientNode client, GroupZero zero) {
         node.process().set(client.scheduler().wallMicros());
         OutboxPort port = new OutboxPort(cluster, client, zero, node);
         NodeOutbox started = new NodeOutbox(port);

@@ -1,10 +1,10 @@
 package dev.quorate.entities.machine;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.core.NodeInput;
+import dev.quorate.api.Reach;
 import dev.quorate.entity.wire.EntityRequest;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.Shards;
 import dev.quorate.node.call.EntityHost;
 import dev.quorate.session.SessionCommand;
@@ -29,13 +29,13 @@ final class LeaderBodies implements EntityHost.Leaders {
 
     private final Map<Long, Body> byNumber = new ConcurrentHashMap<>();
     private final AtomicLong lastNumber = new AtomicLong();
-    private volatile @Nullable Cluster cluster;
+    private volatile @Nullable ServedCluster cluster;
 
     /// @param declared the slots that it expects to use
     /// @param code returns the result, or null if the transaction must take locks
     record Body(SlotSet declared, Function<EntityHost.Copy, @Nullable Bytes> code) {}
 
-    void start(Cluster running) {
+    void start(ServedCluster running) {
         // the number in a request from another node or process must not name a body here
         lastNumber.set(running.scheduler().randomId());
         cluster = running.completingOn(Runnable::run);
@@ -43,7 +43,7 @@ final class LeaderBodies implements EntityHost.Leaders {
 
     @Override
     public boolean leads(SlotSet slots) {
-        Cluster running = cluster;
+        ServedCluster running = cluster;
         if (running == null) {
             return false;
         }
@@ -66,7 +66,7 @@ final class LeaderBodies implements EntityHost.Leaders {
             EntityHost.EffectRequest asked,
             Function<EntityHost.Copy, @Nullable Bytes> body,
             Duration limit) {
-        Cluster running = Objects.requireNonNull(cluster);
+        ServedCluster running = Objects.requireNonNull(cluster);
         long number = lastNumber.incrementAndGet();
         byNumber.put(number, new Body(asked.declared(), body));
         EntityRequest request = new EntityRequest.Transact(asked.key(), number);
@@ -74,7 +74,7 @@ final class LeaderBodies implements EntityHost.Leaders {
         VShardId vshard = KeySlot.vshardOfSlot(request.slot());
         Shards shards = running.shards().withoutRetries();
         // never forwarded, also not after a change of leader: no other node has the body
-        NodeInput.Reach reach = NodeInput.Reach.REDIRECT;
+        Reach reach = Reach.REDIRECT;
         SessionKey id = asked.id();
         CompletableFuture<Outcome> outcome =
                 id == null

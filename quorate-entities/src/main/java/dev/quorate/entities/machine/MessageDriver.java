@@ -1,8 +1,8 @@
 package dev.quorate.entities.machine;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.entities.machine.DeliveryStep.Batch;
 import dev.quorate.entities.machine.DeliveryStep.Defer;
 import dev.quorate.entities.machine.DeliveryStep.DeferInOutage;

@@ -2,7 +2,7 @@ package dev.quorate.entities.machine;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.entity.EntityLimits;
+import dev.quorate.entity.EntityChecks;
 import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.Tasks;
@@ -294,7 +294,7 @@ final class OutboxOperations implements OutboxHost {
     }
 
     private boolean change(String type, String key, String id, Action action) {
-        EntityLimits.requireKey(key, "the key of an entity");
+        EntityChecks.requireKey(key, "the key of an entity");
         EntityRequest.Outbox request =
                 new EntityRequest.Outbox(
                         EntityType.requireName(type), key, id, action, 0, Bytes.EMPTY);

@@ -1,14 +1,14 @@
 package dev.quorate.entities.machine;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Queries;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.Shards;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.Outcomes;
@@ -24,14 +24,14 @@ import java.util.function.Consumer;
 final class OutboxPort {
     private static final long RETRY_NANOS = 300_000_000;
 
-    final Cluster cluster;
+    final ServedCluster cluster;
     final ClientNode node;
     final GroupZero zero;
     final NodeHandlers shared;
     final Handlers handlers;
     private volatile boolean isClosed;
 
-    OutboxPort(Cluster cluster, ClientNode node, GroupZero zero, NodeHandlers shared) {
+    OutboxPort(ServedCluster cluster, ClientNode node, GroupZero zero, NodeHandlers shared) {
         this.cluster = cluster;
         this.node = node;
         this.zero = zero;

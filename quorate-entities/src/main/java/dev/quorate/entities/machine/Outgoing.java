@@ -1,10 +1,11 @@
 package dev.quorate.entities.machine;
 
+import dev.quorate.entity.EntityChecks;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.LogTime;
 import dev.quorate.entity.StoredType;
-import dev.quorate.entity.Tasks;
+import dev.quorate.entity.TaskDefinition;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.kv.keyspace.EntityName;
@@ -107,7 +108,7 @@ final class Outgoing {
     /// The time of a delayed item. It is never that of this call, so that an item which creates
     /// itself again lets others run.
     long dueMicros(Instant time) {
-        EntityLimits.requireWithinReach(time, LogTime.instant(micros));
+        EntityChecks.requireWithinReach(time, LogTime.instant(micros));
         return Math.max(micros + 1, LogTime.micros(time));
     }
 
@@ -152,7 +153,7 @@ final class Outgoing {
         requireFeature(guard);
         HandlerContext node = handlers.context().get();
         String id = uuid(node.randomId(), node.randomId());
-        Tasks.Definition definition = handlers.tasks().definitionOf(task);
+        TaskDefinition definition = handlers.tasks().definitionOf(task);
         if (definition == null) {
             obstacle =
                     "the handler starts a task on a node that has registered none: call register"

@@ -1,7 +1,7 @@
 package dev.quorate.entities.machine;
 
 import dev.quorate.backup.RowChange;
-import dev.quorate.entity.EntityLimits;
+import dev.quorate.entity.EntityChecks;
 import dev.quorate.entity.EntityType;
 import dev.quorate.kv.fetch.FetchedRows;
 import dev.quorate.kv.keyspace.EntityHead;
@@ -25,7 +25,7 @@ final class ServiceRows {
         BytesWriter rows = new BytesWriter();
         for (DetachedKey.Saved saved : DetachedKey.in(piece)) {
             try {
-                EntityLimits.requireKey(saved.key(), "the key");
+                EntityChecks.requireKey(saved.key(), "the key");
                 EntityType type = Objects.requireNonNull(types.get(saved.service()));
                 DetachedKey key = type.value().decode(saved.state());
                 long timerMicros =

@@ -8,7 +8,7 @@ import dev.quorate.entity.NestedRefusal;
 import dev.quorate.entity.RetryLater;
 import dev.quorate.entity.RetryPolicy;
 import dev.quorate.entity.Task;
-import dev.quorate.entity.Tasks;
+import dev.quorate.entity.TaskDefinition;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityRequest.Outbox.Action;
 import dev.quorate.entity.wire.EntityResult;
@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 /// of the task's row (rules M7 and M17). Immutable; attempts are compared by identity.
 final class TaskAttempt implements Task {
     final Ticket ticket;
-    final Tasks.Definition definition;
+    final TaskDefinition definition;
     private final EntityName sender;
     private final OutboxEntry entry;
 
     /// @param entry with the record of this attempt, if it is logged
-    TaskAttempt(Ticket ticket, Tasks.Definition definition, OutboxEntry entry) {
+    TaskAttempt(Ticket ticket, TaskDefinition definition, OutboxEntry entry) {
         this.ticket = ticket;
         this.definition = definition;
         this.entry = entry;

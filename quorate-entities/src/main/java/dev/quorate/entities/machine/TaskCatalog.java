@@ -5,6 +5,7 @@ import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityFormats;
 import dev.quorate.entity.EntityType;
 import dev.quorate.entity.StoredType;
+import dev.quorate.entity.TaskDefinition;
 import dev.quorate.entity.Tasks;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.Hash64;
@@ -25,7 +26,7 @@ final class TaskCatalog {
     /// Adds handlers, in place of those for the same classes.
     synchronized void register(Tasks further) {
         Tasks known = registered();
-        for (Tasks.Definition added : further.byName().values()) {
+        for (TaskDefinition added : further.byName().values()) {
             known = known.without(added.type());
         }
         tasks = known.and(further);
@@ -33,7 +34,7 @@ final class TaskCatalog {
 
     /// @param senders one of them has the modules of Jackson that the class needs
     /// @throws EntityException if none of them can store it
-    static void requireStorable(Tasks.Definition task, Collection<EntityType> senders) {
+    static void requireStorable(TaskDefinition task, Collection<EntityType> senders) {
         String what = "the task " + task.name();
         for (EntityType sender : senders) {
             try {
@@ -63,7 +64,7 @@ final class TaskCatalog {
     }
 
     /// Null if the node has no handler for it.
-    Tasks.@Nullable Definition find(String name) {
+    @Nullable TaskDefinition find(String name) {
         Tasks known = tasks;
         return known == null ? null : known.byName().get(name);
     }
@@ -71,17 +72,17 @@ final class TaskCatalog {
     /// The definition of a task's class; null while none are registered.
     ///
     /// @throws EntityException if it is not among them
-    Tasks.@Nullable Definition definitionOf(Object task) {
+    @Nullable TaskDefinition definitionOf(Object task) {
         Tasks known = tasks;
         if (known == null) {
             return null;
         }
         Class<?> own = EntityFormats.classOf(task);
-        Tasks.Definition named = known.byName().get(own.getSimpleName());
+        TaskDefinition named = known.byName().get(own.getSimpleName());
         if (named != null && named.type().equals(own)) {
             return named;
         }
-        for (Tasks.Definition one : known.byName().values()) {
+        for (TaskDefinition one : known.byName().values()) {
             if (one.type().isInstance(task)) {
                 return one;
             }
@@ -99,7 +100,7 @@ final class TaskCatalog {
     }
 
     /// The hash of a task's fairness key, which is never 0; 0 for none.
-    static long keyHashOf(Tasks.Definition definition, Object task) {
+    static long keyHashOf(TaskDefinition definition, Object task) {
         String key = definition.handler().fairnessKey(task);
         long hash = key == null ? 0 : Hash64.of(Bytes.utf8(key));
         return key != null && hash == 0 ? 1 : hash;
@@ -114,7 +115,7 @@ final class TaskCatalog {
 
     /// @throws UnknownCommand if this program lacks its class, or cannot read it
     Object decode(@Nullable EntityType sender, OutboxEntry task) {
-        Tasks.Definition definition = find(task.name());
+        TaskDefinition definition = find(task.name());
         if (definition == null) {
             throw new UnknownCommand("this node has no handler for the task " + task.name());
         }

@@ -20,7 +20,7 @@ import dev.quorate.entities.machine.TaskStep.Store;
 import dev.quorate.entities.machine.TaskStep.Stored;
 import dev.quorate.entities.machine.TaskStep.Surroundings;
 import dev.quorate.entities.machine.TaskStep.Sweep;
-import dev.quorate.entity.Tasks;
+import dev.quorate.entity.TaskDefinition;
 import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
 import dev.quorate.metadata.TaskPause;
 import dev.quorate.node.ClusterView;
@@ -116,7 +116,7 @@ final class TaskRunner {
         }
 
         @Override
-        public Tasks.@Nullable Definition definitionOf(String name) {
+        public @Nullable TaskDefinition definitionOf(String name) {
             return port.handlers.tasks().find(name);
         }
 

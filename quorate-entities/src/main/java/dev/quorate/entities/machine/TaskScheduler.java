@@ -21,7 +21,7 @@ import dev.quorate.entities.machine.TaskStep.Stored;
 import dev.quorate.entities.machine.TaskStep.Surroundings;
 import dev.quorate.entities.machine.TaskStep.Sweep;
 import dev.quorate.entities.machine.WaitingTask.Flow;
-import dev.quorate.entity.Tasks;
+import dev.quorate.entity.TaskDefinition;
 import dev.quorate.entity.wire.EntityRequest.Outbox.Action;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
@@ -159,14 +159,14 @@ final class TaskScheduler {
     }
 
     /// The handler of a class, if a task of it may begin now; otherwise null.
-    private Tasks.@Nullable Definition startable(String name) {
+    private @Nullable TaskDefinition startable(String name) {
         return obstacleOf(name).isEmpty() ? node.definitionOf(name) : null;
     }
 
     /// Why no task of a class begins now; empty if one may.
     private String obstacleOf(String name) {
         String ofNode = isDraining ? "the node stops" : node.obstacleOf(name);
-        Tasks.Definition definition = node.definitionOf(name);
+        TaskDefinition definition = node.definitionOf(name);
         if (!ofNode.isEmpty() || definition == null) {
             return ofNode.isEmpty() ? "this node has registered no handler for it" : ofNode;
         }
@@ -200,7 +200,7 @@ final class TaskScheduler {
 
     private void beginOthers() {
         classes.forEach((name, tasks) -> {
-            for (Tasks.Definition definition = startable(name);
+            for (TaskDefinition definition = startable(name);
                     definition != null;
                     definition = startable(name)) {
                 WaitingTask next = tasks.poll(definition.concurrency());
@@ -218,7 +218,7 @@ final class TaskScheduler {
     private boolean beginSuspect() {
         for (var all = inherited.suspects().iterator(); all.hasNext(); ) {
             WaitingTask suspect = all.next();
-            Tasks.Definition definition = startable(suspect.className());
+            TaskDefinition definition = startable(suspect.className());
             if (definition == null) {
                 continue;
             }
@@ -241,7 +241,7 @@ final class TaskScheduler {
     /// @param phase of the attempt, if it is logged
     /// @return null if no attempt begins
     private @Nullable TaskAttempt begin(
-            WaitingTask task, Tasks.Definition definition, TaskProgress.Phase phase) {
+            WaitingTask task, TaskDefinition definition, TaskProgress.Phase phase) {
         if (task.ticket().isObsolete()) {
             return null;
         }
@@ -489,7 +489,7 @@ final class TaskScheduler {
                                 && !node.isPaused(task.className());
         classes.forEach((name, tasks) -> {
             String ofClass = obstacleOf(name);
-            Tasks.Definition definition = startable(name);
+            TaskDefinition definition = startable(name);
             Function<Flow, String> why =
                     definition != null
                             ? tasks.obstaclesOfFlows(definition.concurrency())

@@ -1,6 +1,6 @@
 package dev.quorate.entities.machine;
 
-import dev.quorate.entity.Tasks;
+import dev.quorate.entity.TaskDefinition;
 import dev.quorate.kv.keyspace.OutboxIndex.Ticket;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -25,7 +25,7 @@ final class TaskStep {
         List<NodeId> replicasOf(GroupId group);
 
         /// Null if this node has no handler for the class.
-        Tasks.@Nullable Definition definitionOf(String name);
+        @Nullable TaskDefinition definitionOf(String name);
 
         /// Why the node starts no task of a class; empty if it may.
         String obstacleOf(String name);

@@ -4,6 +4,7 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.boundary.UserCode;
 import dev.quorate.effect.Revision;
 import dev.quorate.entity.EntityException;
+import dev.quorate.entity.TaskDefinition;
 import dev.quorate.entity.Tasks;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
@@ -243,7 +244,7 @@ public final class TestedOutbox {
                         .toList()) {
             OutboxEntry entry = entryOf(next.name());
             Object input = handlers.decode(next.name().owner(), entry);
-            for (Tasks.Definition definition : tasks.byName().values()) {
+            for (TaskDefinition definition : tasks.byName().values()) {
                 if (definition.type().isInstance(input)) {
                     apply(
                             next.name(),

@@ -2,6 +2,7 @@ package dev.quorate.entities.machine;
 
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.entity.Backfill;
+import dev.quorate.entity.EntityChecks;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityException.Kind;
 import dev.quorate.entity.EntityHandle;
@@ -112,7 +113,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
         var _ = outgoing.keepsRetiredFields(type); // the first write requests their end
         return outgoing.kept == null
                 ? encoded
-                : EntityLimits.require(
+                : EntityChecks.require(
                         outgoing.kept.write(row, format.codec(), next, encoded),
                         format.bytesMax(),
                         format.what());
@@ -326,7 +327,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
     @Override
     public String enqueue(String queue, Object task) {
         return guard.use(() -> {
-            if (EntityLimits.requireKey(queue, "the name of a queue").isEmpty()) {
+            if (EntityChecks.requireKey(queue, "the name of a queue").isEmpty()) {
                 throw new IllegalArgumentException(
                         "the name of a queue must not be empty: use start for a task without an"
                                 + " order");

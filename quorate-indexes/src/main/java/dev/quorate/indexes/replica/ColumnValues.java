@@ -1,6 +1,7 @@
 package dev.quorate.indexes.replica;
 
 import dev.quorate.tables.Column;
+import dev.quorate.tables.ComponentValues;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.Shapes;
 import dev.quorate.tables.ValueType;
@@ -79,7 +80,7 @@ final class ColumnValues {
         };
     }
 
-    /// The value of a column; see [Values#ofComponent].
+    /// The value of a column; see [ComponentValues#ofComponent].
     ///
     /// @throws InvalidInput if it does not fit
     static Object of(Column column, Object component) {
@@ -89,7 +90,7 @@ final class ColumnValues {
                     case double[] vector -> floats(vector);
                     case Collection<?> all when column.type() == ValueType.LIST ->
                             listOf(column, all);
-                    default -> Values.ofComponent(column.name(), component);
+                    default -> ComponentValues.ofComponent(column.name(), component);
                 });
     }
 

@@ -3,9 +3,9 @@ package dev.quorate.indexes.replica;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.kv.keyspace.EntityHead;
 import dev.quorate.tables.Column;
+import dev.quorate.tables.ComponentValues;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.ValueType;
-import dev.quorate.tables.Values;
 import dev.quorate.types.Bytes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +105,8 @@ final class StoredRow {
     /// See [dev.quorate.tables.RowValues#nanosOf]; for a column whose value is not null.
     int nanosOf(Column column) {
         return table.contents().containsKey(column.name())
-                ? Values.droppedNanos(table.component(column, this::decodedKey, this::decoded))
+                ? ComponentValues.droppedNanos(
+                                table.component(column, this::decodedKey, this::decoded))
                         .orElse(0)
                 : 0;
     }

@@ -3,9 +3,9 @@ package dev.quorate.kvsim.archive;
 import dev.quorate.kvsim.ArchiveScenario;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.MoveOperator;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoreMachine;
 import dev.quorate.kvsim.cluster.StoreProcess;
-import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.BackupVerification;
 import dev.quorate.metadata.MetadataEntry;
@@ -316,11 +316,11 @@ public final class ArchiveRun {
                     return rest.unfinished().isEmpty() ? rest.locks() : rest.unfinished();
                 });
         Map<String, Long> balances = new TreeMap<>();
-        CommandMix.VSHARDS.forEach(vshard ->
+        StoreDraws.VSHARDS.forEach(vshard ->
                 balances.putAll(SimBank.balances(rest.owners(vshard).getFirst(), vshard)));
         bank.requireTotal("the bank", balances);
         long endMicros =
-                CommandMix.VSHARDS.stream()
+                StoreDraws.VSHARDS.stream()
                         .flatMap(vshard -> rest.owners(vshard).stream())
                         .mapToLong(machine -> ((StoreMachine) machine).appliedMicros)
                         .max()

@@ -2,7 +2,7 @@ package dev.quorate.kvsim.archive;
 
 import dev.quorate.backup.RowChange;
 import dev.quorate.kv.changes.RowDecoder;
-import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.metadata.ArchiveHole;
 import dev.quorate.metadata.BackupVerification;
 import dev.quorate.metadata.RestorableRange;
@@ -178,7 +178,7 @@ final class RestorableMoments {
         return read(catalog -> {
             StoredBackup.Content content = base.backup().listed();
             FollowedBank state = new FollowedBank();
-            for (VShardId vshard : CommandMix.VSHARDS) {
+            for (VShardId vshard : StoreDraws.VSHARDS) {
                 decoder.keys(() -> base.backup().pieces(content, vshard))
                         .forEachRemaining(state::apply);
             }

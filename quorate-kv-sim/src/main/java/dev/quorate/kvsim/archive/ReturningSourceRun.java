@@ -1,7 +1,7 @@
 package dev.quorate.kvsim.archive;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kvsim.ArchiveScenario;

@@ -1,14 +1,14 @@
 package dev.quorate.kvsim.archive;
 
 import dev.quorate.kvsim.cluster.SimArchive;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoreProcess;
-import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.StateRestore;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.ArchiveDrain;
 import dev.quorate.node.archive.ArchiveDriver;
 import dev.quorate.node.archive.ArchivePlan;
@@ -121,8 +121,8 @@ final class SimArchiveHost implements StandbyHost {
     }
 
     @Override
-    public WholeState state() {
-        return process.node.wholeState();
+    public BackupCut state() {
+        return process.node.backupCut();
     }
 
     @Override
@@ -178,7 +178,7 @@ final class SimArchiveHost implements StandbyHost {
         process.spawn(() -> {
             try {
                 write(target, spared, isOfClone);
-            } catch (IOException | BackupFailed | WholeState.Failed failed) {
+            } catch (IOException | BackupFailed | BackupCut.Failed failed) {
                 bank.cluster.event("a backup on " + process.id + " failed: " + failed.getMessage());
             } finally {
                 isIdle = true;
@@ -203,7 +203,7 @@ final class SimArchiveHost implements StandbyHost {
                 } else if (!position.isEmpty()) {
                     files.mark(cut, groups());
                 }
-                for (VShardId vshard : isOfClone ? List.<VShardId>of() : CommandMix.VSHARDS) {
+                for (VShardId vshard : isOfClone ? List.<VShardId>of() : StoreDraws.VSHARDS) {
                     files.write(vshard, cut.pieces(vshard, 2_000));
                 }
                 if (bank.cluster.hasEdition(4)) {

@@ -9,10 +9,11 @@ import dev.quorate.kv.state.DataRequests;
 import dev.quorate.kvsim.cluster.RecordingMachine;
 import dev.quorate.kvsim.cluster.SimEngine;
 import dev.quorate.kvsim.cluster.SimProgram;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.kvsim.cluster.StoredRows;
-import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.kvsim.redis.RedisCall;
+import dev.quorate.kvsim.redis.RedisPorts;
 import dev.quorate.kvsim.redis.RespChannel;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.topology.ListenerRole;
@@ -37,7 +38,7 @@ import java.util.stream.Stream;
 public final class SimBank extends SimProgram {
     /// Two slots in each vShard.
     private static final List<String> TAGS =
-            CommandMix.VSHARDS.stream()
+            StoreDraws.VSHARDS.stream()
                     .flatMap(vshard ->
                             IntStream.iterate(0, n -> n + 1)
                                     .mapToObj(n -> "a" + n)
@@ -137,7 +138,7 @@ public final class SimBank extends SimProgram {
     public void send(String... commands) {
         StoreProcess process = anyProcess();
         if (process != null && calls.size() < CALLS_MAX) {
-            RespChannel channel = process.connect(ListenerRole.PLAIN);
+            RespChannel channel = RedisPorts.of(process).connect(ListenerRole.PLAIN);
             Call call = new Call(process, channel);
             calls.add(call);
             cluster.mayAbandon(() -> {
@@ -149,7 +150,7 @@ public final class SimBank extends SimProgram {
                     List.of(
                             new RedisCall(
                                     RedisCall.Kind.WRITE,
-                                    CommandMix.VSHARDS.getFirst(),
+                                    StoreDraws.VSHARDS.getFirst(),
                                     Stream.of(commands)
                                             .map(one -> List.of(one.split(" ")))
                                             .toList())));

@@ -5,8 +5,8 @@ import dev.quorate.backup.RowChange;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.kv.changes.RowDecoder;
 import dev.quorate.kvsim.cluster.ClusterRest;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoreProcess;
-import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.IssuedNumbers;
@@ -17,8 +17,8 @@ import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.metadata.RestoreState;
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.Procedures;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.call.ResultLimits;
 import dev.quorate.node.standby.SealCheck;
@@ -211,7 +211,7 @@ final class SimSite {
                 command.run(node.host());
                 cluster.event(what + " has succeeded");
                 node.driver().wake();
-            } catch (IOException | BackupFailed | WholeState.Failed refused) {
+            } catch (IOException | BackupFailed | BackupCut.Failed refused) {
                 lastRefusal = what + " has failed: " + refused.getMessage();
                 cluster.event(lastRefusal);
             } finally {
@@ -279,7 +279,7 @@ final class SimSite {
     /// The keys of a cluster at rest.
     FollowedBank content() {
         FollowedBank content = new FollowedBank();
-        for (VShardId vshard : CommandMix.VSHARDS) {
+        for (VShardId vshard : StoreDraws.VSHARDS) {
             List<Bytes> pieces =
                     List.of(
                             rowsOf(
@@ -307,7 +307,7 @@ final class SimSite {
 
     /// How many vShards of a cluster at rest take writes.
     long writableVShards() {
-        return CommandMix.VSHARDS.stream()
+        return StoreDraws.VSHARDS.stream()
                 .filter(vshard ->
                         new ShardTable(new ClusterRest(bank).owners(vshard).getFirst().remembered())
                                         .notWritable(List.of(vshard))

@@ -4,7 +4,7 @@ import dev.quorate.backup.BackupManifest;
 import dev.quorate.kvsim.ArchiveScenario;
 import dev.quorate.kvsim.StandbyScenario;
 import dev.quorate.kvsim.cluster.ClusterRest;
-import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.EmptyStandby;
 import dev.quorate.metadata.HandOverState;
@@ -519,7 +519,7 @@ public final class StandbyRun {
         if (state == null) {
             return;
         }
-        if (site.writableVShards() != (site.opened == null ? 0 : CommandMix.VSHARDS.size())) {
+        if (site.writableVShards() != (site.opened == null ? 0 : StoreDraws.VSHARDS.size())) {
             throw cluster.unsafe(site.writableVShards() + " vShards take writes in " + state);
         }
         if (site.opened != null || (state.isWhole() && isAtRest(site))) {

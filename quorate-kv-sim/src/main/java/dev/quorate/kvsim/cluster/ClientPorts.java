@@ -1,6 +1,7 @@
 package dev.quorate.kvsim.cluster;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.kvsim.redis.RedisPorts;
 import dev.quorate.kvsim.redis.RespChannel;
 import dev.quorate.listener.client.ClientRegistry;
 import dev.quorate.listener.client.ListenerOptions;
@@ -19,7 +20,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The listeners of a program's nodes, and the connections that clients have to them.
-public final class ClientPorts {
+public final class ClientPorts implements ProcessPorts {
     private static final String BALANCER = "balancer:1";
 
     public final SimProgram program;
@@ -62,8 +63,8 @@ public final class ClientPorts {
                                 : "only " + listening.keySet() + " do");
     }
 
-    /// Serves the clients of a process that has registered.
-    void listen(StoreProcess process, StateMachineFactory machines) {
+    @Override
+    public void listen(StoreProcess process, StateMachineFactory machines) {
         program.cluster.useClusterTime(process.id, process.node);
         process.node.startRemote(machines, procedures, results);
         ListenerOptions options =
@@ -81,7 +82,7 @@ public final class ClientPorts {
                                         new ClientRegistry(process.node, options),
                                         options.listeners().getFirst())
                                 : role == ListenerRole.PLAIN
-                                        ? process.listen(role)
+                                        ? RedisPorts.of(process).listen(role)
                                         : RespChannel.listener(process.node, options)));
     }
 
@@ -104,8 +105,8 @@ public final class ClientPorts {
         return socket;
     }
 
-    /// Lets the connections of a process work, after each of its steps.
-    void pump(NodeId node) {
+    @Override
+    public void pump(NodeId node) {
         for (SimSocket socket : List.copyOf(sockets)) {
             if (socket.node.id.equals(node)) {
                 socket.pump();
@@ -114,7 +115,8 @@ public final class ClientPorts {
         sockets.removeIf(socket -> !socket.isOpen());
     }
 
-    void crashed(NodeId node) {
+    @Override
+    public void crashed(NodeId node) {
         listening.remove(node);
         sockets.stream().filter(socket -> socket.node.id.equals(node)).forEach(SimSocket::crash);
         sockets.removeIf(socket -> !socket.isOpen());

@@ -3,7 +3,6 @@ package dev.quorate.kvsim.cluster;
 import dev.quorate.api.StateMachine;
 import dev.quorate.core.MetadataSnapshot;
 import dev.quorate.core.StoredReplica;
-import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.IssuedNumbers;
@@ -150,7 +149,7 @@ public final class Disaster implements Survivors {
 
     private void moveTo(GroupId target) {
         MetadataView view = cluster.view();
-        VShardId vshard = program.random.pick(CommandMix.VSHARDS);
+        VShardId vshard = program.random.pick(StoreDraws.VSHARDS);
         GroupId source = view == null ? null : view.routing().groupOf(vshard);
         if (source != null) {
             cluster.propose(
@@ -197,7 +196,7 @@ public final class Disaster implements Survivors {
                 "recovery from "
                         + survivors
                         + ": "
-                        + decision.vshards().subList(0, CommandMix.VSHARDS.size()));
+                        + decision.vshards().subList(0, StoreDraws.VSHARDS.size()));
         // twice, as after a crash before its end
         for (int left = 1 + program.random.nextInt(2); left > 0; left--) {
             write(decision);
@@ -209,7 +208,7 @@ public final class Disaster implements Survivors {
         cluster.simulation().run(Duration.ofMillis(1_200));
         rest.await();
 
-        for (VShardId vshard : CommandMix.VSHARDS) {
+        for (VShardId vshard : StoreDraws.VSHARDS) {
             judge.verify(
                     vshard,
                     decision.vshards().get(vshard.value()).certainMicros(),

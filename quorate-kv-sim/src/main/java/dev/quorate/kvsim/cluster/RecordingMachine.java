@@ -3,6 +3,7 @@ package dev.quorate.kvsim.cluster;
 import dev.quorate.api.StateMachine;
 import dev.quorate.backup.ArchiveTick;
 import dev.quorate.backup.RowChange;
+import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.read.RecordedQuery;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.Bytes;
@@ -22,7 +23,7 @@ public final class RecordingMachine extends StoreMachine {
     private final GroupId group;
 
     public RecordingMachine(SimProgram program, GroupId group, SimEngine engine) {
-        super(group, SIZES, StoreMachine.Observer.NONE, engine);
+        super(group, SIZES, StoreMachine.Observer.NONE, engine, KvStateMachine::new);
         this.program = program;
         this.group = group;
     }

@@ -1,7 +1,6 @@
 package dev.quorate.kvsim.cluster;
 
 import dev.quorate.backup.BackupManifest;
-import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
@@ -47,7 +46,7 @@ public abstract class SimArchive {
     }
 
     public static ClusterExport export(StoreProcess process) {
-        return new ClusterExport(process.node.wholeState(), process.node::group, process);
+        return new ClusterExport(process.node.backupCut(), process.node::group, process);
     }
 
     /// Ends the archive, and returns a complete backup.
@@ -60,14 +59,14 @@ public abstract class SimArchive {
     /// of this class are the files.
     public void follow(StoreProcess process) {
         ClusterExport export = export(process);
-        MetadataView view = process.node.wholeState().confirmed();
+        MetadataView view = process.node.backupCut().confirmed();
         if (!ArchiveSettings.isOn(view)) {
             set(process, ArchiveSettings.ARCHIVE, "simulated");
             return;
         }
         ReplicaFollower follower =
                 new ReplicaFollower(
-                        new ArchiveClient(process.node.wholeState(), process.node::group, process),
+                        new ArchiveClient(process.node.backupCut(), process.node::group, process),
                         process.id,
                         bounds,
                         ArchiveSettings.lineage(view),
@@ -136,7 +135,7 @@ public abstract class SimArchive {
         try (ClusterExport.Cut cut = export.cut()) {
             List<List<Bytes>> pieces = new ArrayList<>();
 
-            for (VShardId vshard : CommandMix.VSHARDS) {
+            for (VShardId vshard : StoreDraws.VSHARDS) {
                 pieces.add(new ArrayList<>());
                 cut.pieces(vshard, 2_000).forEachRemaining(pieces.getLast()::add);
             }
@@ -182,7 +181,7 @@ public abstract class SimArchive {
         ClusterImport restore =
                 ClusterImport.begin(
                         process.node.restore(), export(process), "bank", backup.manifest());
-        for (VShardId vshard : CommandMix.VSHARDS) {
+        for (VShardId vshard : StoreDraws.VSHARDS) {
             restore.load(vshard, backup.pieces().get(vshard.value()), backup.stampMicros());
         }
         isLoaded.set(true);

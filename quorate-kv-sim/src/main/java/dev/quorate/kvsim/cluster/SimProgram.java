@@ -3,13 +3,12 @@ package dev.quorate.kvsim.cluster;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.gather.ViewBorrower;
-import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.node.WholeState;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.backup.ChangesMissed;
-import dev.quorate.node.call.ServiceUpgrade;
+import dev.quorate.node.call.RolloutGate;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimApplication;
 import dev.quorate.sim.SimCluster;
@@ -41,7 +40,7 @@ public abstract class SimProgram implements SimApplication {
     private final TreeMap<NodeId, StoreProcess> processes = new TreeMap<>();
 
     /// Null unless clients that are not nodes connect.
-    public @Nullable ClientPorts ports;
+    public @Nullable ProcessPorts ports;
 
     /// Repeated actions end when this changes.
     private int phase;
@@ -63,7 +62,7 @@ public abstract class SimProgram implements SimApplication {
 
     /// The vShards that clients use.
     public List<VShardId> vshards() {
-        return CommandMix.VSHARDS;
+        return StoreDraws.VSHARDS;
     }
 
     /// Starts a blocking operation on any node, unless one runs.
@@ -77,7 +76,7 @@ public abstract class SimProgram implements SimApplication {
         process.spawn(() -> {
             try {
                 operation.accept(process);
-            } catch (WholeState.Failed | ChangesMissed failed) {
+            } catch (BackupCut.Failed | ChangesMissed failed) {
                 cluster.event("an operation on " + process.id + " failed: " + failed.getMessage());
             } finally {
                 operations--;
@@ -179,7 +178,7 @@ public abstract class SimProgram implements SimApplication {
     /// Registers a start after its announcement, as a real node does, and then serves clients.
     public void register(
             StoreProcess process,
-            ServiceUpgrade gate,
+            RolloutGate gate,
             long bootEpoch,
             StateMachineFactory machines,
             Runnable whenReady) {

@@ -6,7 +6,6 @@ import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.kv.engine.EngineReference;
 import dev.quorate.kv.keyspace.KeyChanges;
 import dev.quorate.kv.machine.RowMachine;
-import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.read.HeldViews;
 import dev.quorate.sim.Prng;
@@ -49,14 +48,11 @@ public class StoreMachine
     private final Observer observer;
     private final SimEngine engine;
     private RowMachine store;
+    private final Function<RowMachine.Setup, RowMachine> firstProgram;
     private long appliedIndex;
 
     /// Log time of the last command that this process has applied.
     public long appliedMicros;
-
-    public StoreMachine(GroupId group, Sizes sizes, Observer observer, SimEngine engine) {
-        this(group, sizes, observer, engine, KvStateMachine::new);
-    }
 
     public StoreMachine(
             GroupId group,
@@ -68,6 +64,7 @@ public class StoreMachine
         this.sizes = sizes;
         this.observer = observer;
         this.engine = engine;
+        firstProgram = program;
         run(program);
     }
 
@@ -89,7 +86,7 @@ public class StoreMachine
 
     /// The same replica on what a crash has left.
     public StoreMachine on(SimEngine found) {
-        return new StoreMachine(group, sizes, observer, found);
+        return new StoreMachine(group, sizes, observer, found, firstProgram);
     }
 
     public SimEngine engine() {

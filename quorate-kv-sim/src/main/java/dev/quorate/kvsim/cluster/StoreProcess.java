@@ -1,21 +1,15 @@
 package dev.quorate.kvsim.cluster;
 
-import dev.quorate.api.StateMachineFactory;
 import dev.quorate.effect.FairQueue;
 import dev.quorate.gather.QueryLimits;
-import dev.quorate.kv.client.StoreClients;
-import dev.quorate.kv.transaction.KeyLookup;
-import dev.quorate.kvsim.redis.CommandMix;
-import dev.quorate.kvsim.redis.RespChannel;
-import dev.quorate.listener.server.ClientInitializer;
-import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.node.SteppedNode;
 import dev.quorate.node.TransactionClient;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.SimScheduler;
 import dev.quorate.types.NodeId;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One running process of a node: its Redis listeners, and virtual time for their retries and for
@@ -26,13 +20,11 @@ public final class StoreProcess extends SimScheduler {
     @Nullable SimQueryPorts queries;
     private final SimCluster cluster;
 
-    private final Map<ListenerRole, ClientInitializer> listeners =
-            new EnumMap<>(ListenerRole.class);
+    private final Map<Class<?>, Object> parts = new HashMap<>();
 
     private final FairQueue<Runnable> bodies = new FairQueue<>();
     private int cpus = Integer.MAX_VALUE;
     private int runningBodies;
-    private @Nullable StoreClients clients;
 
     /// @param afterStep lets connections continue after a timer or a reply
     StoreProcess(SimCluster cluster, NodeId id, Runnable afterStep) {
@@ -40,7 +32,7 @@ public final class StoreProcess extends SimScheduler {
         this.id = id;
         this.cluster = cluster;
 
-        node = new SteppedNode(cluster.id(), id, this, this::post, 0, CommandMix.VSHARDS);
+        node = new SteppedNode(cluster.id(), id, this, this::post, 0, StoreDraws.VSHARDS);
     }
 
     /// Lets only so many bodies run at a time; the callers of the others take turns, as on a real
@@ -85,27 +77,8 @@ public final class StoreProcess extends SimScheduler {
         return queries;
     }
 
-    /// Starts queries that serve reads on views.
-    public void startLookups(StateMachineFactory machines) {
-        startQueries(QueryLimits.of(256, 1 << 20, 0), node.newTransactionClient(machines))
-                .host
-                .register(KeyLookup.OPERATION);
-    }
-
-    /// Starts a listener, unless it runs.
-    public ClientInitializer listen(ListenerRole role) {
-        return listeners.computeIfAbsent(role, _ -> RespChannel.listener(node, role, clients()));
-    }
-
-    /// All listeners share it, as in a server.
-    private StoreClients clients() {
-        if (clients == null) {
-            clients = new StoreClients(node, RespChannel.options(ListenerRole.PLAIN));
-        }
-        return clients;
-    }
-
-    public RespChannel connect(ListenerRole role) {
-        return new RespChannel(listen(role));
+    /// The one instance of a class that lives as long as this process.
+    public <T> T part(Class<T> kind, Function<StoreProcess, T> create) {
+        return kind.cast(parts.computeIfAbsent(kind, _ -> create.apply(this)));
     }
 }

@@ -8,6 +8,7 @@ import dev.quorate.kvsim.StoreScenario;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.MoveOperator;
 import dev.quorate.kvsim.cluster.SimArchive;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.services.NumberLists;
 import dev.quorate.kvsim.services.ServiceBackups;
 import dev.quorate.kvsim.services.SimService;
@@ -66,11 +67,7 @@ public final class AdaptedLists {
     private static ServiceBackups.Backup backUp(SimService service, SimConfig config) {
         SimCluster cluster = service.cluster;
         cluster.create(
-                service,
-                config,
-                StoreScenario.drawFaults(service.random),
-                1,
-                ClusterVersion.LATEST);
+                service, config, StoreDraws.drawFaults(service.random), 1, ClusterVersion.LATEST);
         cluster.simulation().heal();
         new ClusterRest(service).await();
         service.repeat(Duration.ofMillis(30), service::write);

@@ -2,6 +2,7 @@ package dev.quorate.kvsim.entities;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.Disaster;
 import dev.quorate.kvsim.cluster.SimEngine;
@@ -67,7 +68,12 @@ public record RecoveredEntities(SimEntities program, EntityClients clients)
     ///
     /// @param unknown receives the commands that it cannot apply
     private StateMachine store(GroupId group, List<UnknownCommand> unknown) {
-        return new StoreMachine(group, program.sizes, StoreMachine.Observer.NONE, new SimEngine()) {
+        return new StoreMachine(
+                group,
+                program.sizes,
+                StoreMachine.Observer.NONE,
+                new SimEngine(),
+                KvStateMachine::new) {
             @Override
             public List<Bytes> apply(List<StateMachine.Command> commands) {
                 try {

@@ -23,25 +23,25 @@ import dev.quorate.gather.QueryLimits;
 import dev.quorate.kv.keyspace.EntityName;
 import dev.quorate.kv.transfer.RowEffect;
 import dev.quorate.kvsim.EntitySimulation;
-import dev.quorate.kvsim.StoreScenario;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.MoveOperator;
 import dev.quorate.kvsim.cluster.SimEngine;
 import dev.quorate.kvsim.cluster.SimProgram;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoreMachine;
 import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.kvsim.cluster.StoredRows;
 import dev.quorate.message.Refusal;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.NodeInfo;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.EntityClient;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.TransactionClient;
 import dev.quorate.node.UnknownException;
-import dev.quorate.node.call.ServiceUpgrade;
+import dev.quorate.node.call.RolloutGate;
 import dev.quorate.placement.Layout;
 import dev.quorate.query.LastWrites;
 import dev.quorate.sim.Faults;
@@ -169,7 +169,7 @@ public final class SimEntities extends SimProgram {
     public record Running(
             StoreProcess process,
             boolean isUpgraded,
-            ServiceUpgrade gate,
+            RolloutGate gate,
             EntityClient entities,
             TransactionClient transactions,
             List<CompletableFuture<Boolean>> calls) {}
@@ -320,8 +320,8 @@ public final class SimEntities extends SimProgram {
                         List.of(
                                 Faults.NONE,
                                 Faults.fullDisks(random).withLossesMax(0),
-                                StoreScenario.drawFaults(random),
-                                StoreScenario.drawFaults(random)));
+                                StoreDraws.drawFaults(random),
+                                StoreDraws.drawFaults(random)));
         if (cluster.isOneIn(COMPACT_ONE_IN)) {
             cluster.preferCompact();
         }
@@ -684,7 +684,7 @@ public final class SimEntities extends SimProgram {
         starting.accept(process, program);
         hosts.put(process.id, program);
         starts += 10; // the operator of upgrades takes the numbers between
-        ServiceUpgrade gate = process.node.startServices(starts, program);
+        RolloutGate gate = process.node.startServices(starts, program);
         requireAccepted(process, gate);
         TransactionClient transactions = process.node.newTransactionClient(program);
         program.functions()
@@ -724,11 +724,11 @@ public final class SimEntities extends SimProgram {
     @Override
     public NodeInfo registering(NodeInfo known) {
         return latestBuilds.contains(known.id())
-                ? known.withWire(new WireRange(known.wire().min(), ClusterVersion.LATEST))
+                ? known.withWire(new VersionRange(known.wire().min(), ClusterVersion.LATEST))
                 : known;
     }
 
-    private void requireAccepted(StoreProcess process, ServiceUpgrade gate) {
+    private void requireAccepted(StoreProcess process, RolloutGate gate) {
         process.after(
                 RETRY_NANOS,
                 () -> {

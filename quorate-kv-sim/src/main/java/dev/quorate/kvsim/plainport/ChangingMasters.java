@@ -4,6 +4,7 @@ import dev.quorate.kvsim.StoreScenario;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.kvsim.redis.RedisCall;
+import dev.quorate.kvsim.redis.RedisPorts;
 import dev.quorate.kvsim.redis.RespChannel;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.listener.topology.Topology;
@@ -75,7 +76,7 @@ public final class ChangingMasters extends PlainPortStore {
     }
 
     private void follow(StoreProcess process) {
-        process.listen(ListenerRole.CLUSTER).dispatcher().followCluster();
+        RedisPorts.of(process).listen(ListenerRole.CLUSTER).dispatcher().followCluster();
         process.after(FOLLOW_NANOS, () -> follow(process));
     }
 
@@ -208,7 +209,12 @@ public final class ChangingMasters extends PlainPortStore {
 
     /// The masters in the slot map of a node.
     private List<NodeId> masters(NodeId node) {
-        return process(node).listen(ListenerRole.CLUSTER).dispatcher().topology().ranges().stream()
+        return RedisPorts.of(process(node))
+                .listen(ListenerRole.CLUSTER)
+                .dispatcher()
+                .topology()
+                .ranges()
+                .stream()
                 .map(Topology.Range::master)
                 .map(Topology.Node::id)
                 .distinct()
@@ -218,7 +224,7 @@ public final class ChangingMasters extends PlainPortStore {
     private List<String> ask(List<NodeId> masters, String command) {
         List<String> replies = new ArrayList<>();
         for (NodeId master : masters) {
-            RespChannel channel = process(master).connect(ListenerRole.CLUSTER);
+            RespChannel channel = RedisPorts.of(process(master)).connect(ListenerRole.CLUSTER);
             waiting.put(channel, replies);
             channel.send(
                     List.of(

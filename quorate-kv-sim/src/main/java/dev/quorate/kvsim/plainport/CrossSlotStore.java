@@ -1,9 +1,10 @@
 package dev.quorate.kvsim.plainport;
 
-import dev.quorate.core.NodeCore;
+import dev.quorate.core.CoreOptions;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.kv.client.StoreClients;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.kv.transaction.ViewReads;
 import dev.quorate.kvsim.CrossSlotScenario;
 import dev.quorate.kvsim.cluster.SimEngine;
@@ -14,6 +15,7 @@ import dev.quorate.kvsim.cluster.StoredRows;
 import dev.quorate.kvsim.redis.CrossSlotMix;
 import dev.quorate.kvsim.redis.RedisCall;
 import dev.quorate.kvsim.redis.RedisModel;
+import dev.quorate.kvsim.redis.RedisPorts;
 import dev.quorate.kvsim.redis.RespChannel;
 import dev.quorate.kvsim.redis.SerialHistory;
 import dev.quorate.kvsim.redis.SerialHistory.Operation;
@@ -125,7 +127,7 @@ public final class CrossSlotStore extends SimProgram {
 
     @Override
     public void prepare(StoreProcess process) {
-        process.startLookups(this::create);
+        RedisPorts.of(process).startLookups(this::create);
         ListenerOptions options =
                 RespChannel.options(ListenerRole.PLAIN)
                         .withBytesMax(
@@ -270,14 +272,13 @@ public final class CrossSlotStore extends SimProgram {
 
     @Override
     public StoredMachine create(GroupId group) {
-        return new StoreMachine(group, sizes, StoreMachine.Observer.NONE, new SimEngine());
+        return new StoreMachine(
+                group, sizes, StoreMachine.Observer.NONE, new SimEngine(), KvStateMachine::new);
     }
 
     @Override
-    public void configure(NodeCore core) {
-        if (large != null) {
-            core.limitTransactions(LargeValues.LIMITS);
-        }
+    public CoreOptions configure(CoreOptions usual) {
+        return large == null ? usual : usual.withTransactions(LargeValues.LIMITS);
     }
 
     @Override

@@ -136,7 +136,7 @@ public final class DisjointKeys extends PlainPortStore {
     }
 
     @Override
-    public void configure(NodeCore core) {
+    public void observe(NodeCore core) {
         cores.add(core);
     }
 

@@ -1,9 +1,9 @@
 package dev.quorate.kvsim.plainport;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
+import dev.quorate.core.CoreOptions;
 import dev.quorate.core.NodeConfig;
-import dev.quorate.core.NodeCore;
-import dev.quorate.core.NodeInput;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.state.GrowingWrites;
@@ -90,8 +90,8 @@ public final class FullDisks extends PlainPortStore {
     }
 
     @Override
-    public void configure(NodeCore core) {
-        core.growingCommands(GrowingWrites::includes);
+    public CoreOptions configure(CoreOptions usual) {
+        return usual.withGrowingCommands(GrowingWrites::includes);
     }
 
     @Override
@@ -345,7 +345,7 @@ public final class FullDisks extends PlainPortStore {
                                 KeySlot.vshardOf(key.toByteArray()),
                                 write,
                                 DELETION,
-                                NodeInput.Reach.FORWARD,
+                                Reach.FORWARD,
                                 _ -> {});
         await("a direct write", RELIEF, outcome::isDone);
         if (!(outcome.join() instanceof Outcome.Rejected refusal

@@ -3,6 +3,7 @@ package dev.quorate.kvsim.plainport;
 import dev.quorate.kvsim.StoreScenario;
 import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.kvsim.redis.RedisCall;
+import dev.quorate.kvsim.redis.RedisPorts;
 import dev.quorate.kvsim.redis.RespChannel;
 import dev.quorate.kvsim.store.ProblemChecks;
 import dev.quorate.listener.topology.ListenerRole;
@@ -55,14 +56,14 @@ public final class LeavingClients extends PlainPortStore {
 
     @Override
     public void prepare(StoreProcess process) {
-        process.startLookups(this::create);
+        RedisPorts.of(process).startLookups(this::create);
         process.node.startHealth(metadata -> ProblemChecks.sample(cluster, process.id, metadata));
         follow(process);
     }
 
     private void follow(StoreProcess process) {
-        process.listen(ListenerRole.PLAIN).dispatcher().followCluster();
-        process.listen(ListenerRole.CLUSTER).dispatcher().followCluster();
+        RedisPorts.of(process).listen(ListenerRole.PLAIN).dispatcher().followCluster();
+        RedisPorts.of(process).listen(ListenerRole.CLUSTER).dispatcher().followCluster();
         process.after(FOLLOW_NANOS, () -> follow(process));
     }
 
@@ -151,7 +152,7 @@ public final class LeavingClients extends PlainPortStore {
     }
 
     private RespChannel send(NodeId node, ListenerRole role, String command, boolean mayStay) {
-        RespChannel channel = process(node).connect(role);
+        RespChannel channel = RedisPorts.of(process(node)).connect(role);
         watched.add(new Watched(node, command, channel, mayStay));
         channel.send(
                 List.of(

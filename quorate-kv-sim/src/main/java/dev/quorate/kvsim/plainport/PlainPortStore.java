@@ -2,6 +2,7 @@ package dev.quorate.kvsim.plainport;
 
 import dev.quorate.kv.client.StoreClients;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.kv.transaction.ViewReads;
 import dev.quorate.kvsim.cluster.SimEngine;
 import dev.quorate.kvsim.cluster.SimProgram;
@@ -138,7 +139,8 @@ public abstract class PlainPortStore extends SimProgram {
 
     @Override
     public StoredMachine create(GroupId group) {
-        return new StoreMachine(group, SIZES, StoreMachine.Observer.NONE, new SimEngine());
+        return new StoreMachine(
+                group, SIZES, StoreMachine.Observer.NONE, new SimEngine(), KvStateMachine::new);
     }
 
     @Override

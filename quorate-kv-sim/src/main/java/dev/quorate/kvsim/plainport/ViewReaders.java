@@ -3,6 +3,7 @@ package dev.quorate.kvsim.plainport;
 import dev.quorate.api.StateMachine.Command;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.kv.machine.RowMachine;
+import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.kv.transaction.ViewReads;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.MoveOperator;
@@ -11,6 +12,7 @@ import dev.quorate.kvsim.cluster.StoreMachine;
 import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.kvsim.redis.CrossSlotMix;
 import dev.quorate.kvsim.redis.RedisModel;
+import dev.quorate.kvsim.redis.RedisPorts;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.types.Bytes;
@@ -181,7 +183,7 @@ public final class ViewReaders extends ExpiringPairs {
 
     @Override
     public void prepare(StoreProcess process) {
-        process.startLookups(this::create);
+        RedisPorts.of(process).startLookups(this::create);
         super.prepare(process);
     }
 
@@ -203,6 +205,10 @@ public final class ViewReaders extends ExpiringPairs {
                     }
                 };
         return new StoreMachine(
-                group, new StoreMachine.Sizes(200_000, 1_000), locks, new SimEngine());
+                group,
+                new StoreMachine.Sizes(200_000, 1_000),
+                locks,
+                new SimEngine(),
+                KvStateMachine::new);
     }
 }

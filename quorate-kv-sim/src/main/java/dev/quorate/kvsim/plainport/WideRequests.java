@@ -1,6 +1,6 @@
 package dev.quorate.kvsim.plainport;
 
-import dev.quorate.core.NodeCore;
+import dev.quorate.core.CoreOptions;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.MoveOperator;
 import dev.quorate.kvsim.redis.RedisModel;
@@ -91,7 +91,7 @@ public final class WideRequests extends PlainPortStore {
     }
 
     @Override
-    public void configure(NodeCore core) {
-        core.limitTransactions(LargeValues.LIMITS);
+    public CoreOptions configure(CoreOptions usual) {
+        return usual.withTransactions(LargeValues.LIMITS);
     }
 }

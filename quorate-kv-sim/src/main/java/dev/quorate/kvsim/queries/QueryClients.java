@@ -1,14 +1,15 @@
 package dev.quorate.kvsim.queries;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoreProcess;
-import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.kvsim.transactions.SlotListMachine;
 import dev.quorate.metadata.VShardMove;
 import dev.quorate.node.Exchange;
 import dev.quorate.node.Job;
+import dev.quorate.node.PlanOptions;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class QueryClients {
     /// Two keys in each vShard that moves.
     private static final List<String> KEYS =
-            CommandMix.VSHARDS.stream()
+            StoreDraws.VSHARDS.stream()
                     .flatMap(vshard ->
                             IntStream.iterate(0, i -> i + 1)
                                     .mapToObj(i -> "k" + i)
@@ -289,9 +290,9 @@ public final class QueryClients {
     /// The written vShards that one group owns.
     private VShardSet vshardsOfAnyGroup(StoreProcess process) {
         List<GroupId> owners = process.node.view().groupOfVShard();
-        GroupId group = owners.get(random.pick(CommandMix.VSHARDS).value());
+        GroupId group = owners.get(random.pick(StoreDraws.VSHARDS).value());
         return VShardSet.of(
-                CommandMix.VSHARDS.stream()
+                StoreDraws.VSHARDS.stream()
                         .filter(one -> owners.get(one.value()).equals(group))
                         .toList());
     }
@@ -315,7 +316,7 @@ public final class QueryClients {
     /// Reads one table or both at one moment: in all written vShards, or in those of one group.
     private void readCut() {
         readCut(process ->
-                random.chance(0.2) ? vshardsOfAnyGroup(process) : VShardSet.of(CommandMix.VSHARDS));
+                random.chance(0.2) ? vshardsOfAnyGroup(process) : VShardSet.of(StoreDraws.VSHARDS));
     }
 
     private void readCut(Function<StoreProcess, VShardSet> vshards) {
@@ -330,7 +331,7 @@ public final class QueryClients {
                     reading.checkOneMoment(
                             reading.all
                                     .within(Duration.ofSeconds(2))
-                                    .readingOnly(tables)
+                                    .with(PlanOptions.readingOnly(tables))
                                     .atOneMoment()
                                     .gather(ItemQueries.GATHER, Bytes.EMPTY),
                             tables);
@@ -358,7 +359,7 @@ public final class QueryClients {
                                         KeySlot.vshardOf(utf8(key)),
                                         appending(key, ++lastNumber, items),
                                         Duration.ofSeconds(2),
-                                        NodeInput.Reach.FORWARD));
+                                        Reach.FORWARD));
         if (outcome instanceof Outcome.Applied) {
             acknowledged.addAll(items);
         }
@@ -459,7 +460,7 @@ public final class QueryClients {
     private void shuffle(Reading reading) {
         Queries queries =
                 random.nextBoolean()
-                        ? reading.all.prefetching(ItemQueries.GATHER, Bytes.EMPTY)
+                        ? reading.all.with(PlanOptions.prefetching(ItemQueries.GATHER, Bytes.EMPTY))
                         : reading.all;
         reading.check(queries.job(this::shuffled), VShardSet.NONE);
     }

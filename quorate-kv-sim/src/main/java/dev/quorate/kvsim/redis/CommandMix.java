@@ -1,5 +1,6 @@
 package dev.quorate.kvsim.redis;
 
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.sim.Prng;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
@@ -12,13 +13,12 @@ import java.util.stream.Stream;
 
 /// Random Redis commands on a few keys of each type.
 public final class CommandMix {
-    /// The vShards that have keys.
-    public static final List<VShardId> VSHARDS = VShardId.all().subList(0, 4);
 
     /// Keys expire within this time, or long after a run.
     public static final int TTL_MILLIS_MAX = 300;
 
-    private static final List<String> TAGS = VSHARDS.stream().map(CommandMix::tag).toList();
+    private static final List<String> TAGS =
+            StoreDraws.VSHARDS.stream().map(CommandMix::tag).toList();
 
     /// Commands by type. `@` begins a key, `V` is a new value, `N` a new number, `I` a small one,
     /// `T` a time to live.

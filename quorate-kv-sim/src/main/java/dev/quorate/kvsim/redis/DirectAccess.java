@@ -1,19 +1,19 @@
 package dev.quorate.kvsim.redis;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.api.StateMachine;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.command.KvWrite;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.metadata.ClosedState;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Queries;
 import dev.quorate.node.ReplicatedGroup;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.Shards;
 import dev.quorate.node.call.RemoteParts;
 import dev.quorate.types.Bytes;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A Redis connection to a single state machine instead of a cluster. Shows how a call is encoded
 /// in the log, and what a replica or a backup holds.
-public final class DirectAccess implements Cluster, Shards {
+public final class DirectAccess implements ServedCluster, Shards {
     private static final GroupId GROUP = new GroupId(1);
     private static final NodeId NODE = new NodeId(1);
     private static final ClusterView VIEW =
@@ -165,7 +165,7 @@ public final class DirectAccess implements Cluster, Shards {
     }
 
     @Override
-    public Cluster completingOn(Executor executor) {
+    public ServedCluster completingOn(Executor executor) {
         return this;
     }
 

@@ -8,7 +8,7 @@ import dev.quorate.listener.client.CommandOrder;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.server.ClientInitializer;
 import dev.quorate.listener.topology.ListenerRole;
-import dev.quorate.node.Cluster;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.types.Limits;
 import dev.quorate.types.VShardId;
 import io.netty.buffer.ByteBuf;
@@ -65,23 +65,27 @@ public final class RespChannel {
 
     /// One of several listeners of a node, with these options.
     public static ClientInitializer listener(
-            Cluster node, ListenerRole role, StoreClients clients) {
+            ServedCluster node, ListenerRole role, StoreClients clients) {
         return listener(node, options(role), clients);
     }
 
     /// The only listener of a node.
-    public static ClientInitializer listener(Cluster node, ListenerOptions options) {
+    public static ClientInitializer listener(ServedCluster node, ListenerOptions options) {
         return listener(node, options, new StoreClients(node, options));
     }
 
     /// A listener with these options and clients.
-    static ClientInitializer listener(Cluster node, ListenerOptions options, StoreClients clients) {
+    static ClientInitializer listener(
+            ServedCluster node, ListenerOptions options, StoreClients clients) {
         return listener(node, options, clients, ViewReads.Sizes.DEFAULT);
     }
 
     /// A listener with other sizes of reads on views.
     public static ClientInitializer listener(
-            Cluster node, ListenerOptions options, StoreClients clients, ViewReads.Sizes views) {
+            ServedCluster node,
+            ListenerOptions options,
+            StoreClients clients,
+            ViewReads.Sizes views) {
         CommandDispatcher dispatcher =
                 new CommandDispatcher(node, options, clients, options.listeners().getFirst());
         if (dispatcher.route().hasTransactions()) {

@@ -1,7 +1,7 @@
 package dev.quorate.kvsim.services;
 
 import dev.quorate.api.StateMachine;
-import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.service.Codec;
 import dev.quorate.service.MovableState;
 import dev.quorate.service.Service;
@@ -42,7 +42,7 @@ public class NumberLists
 
     /// One key in each vShard of the simulation.
     public static final List<String> KEYS =
-            CommandMix.VSHARDS.stream()
+            StoreDraws.VSHARDS.stream()
                     .map(vshard ->
                             IntStream.iterate(0, n -> n + 1)
                                     .mapToObj(n -> "k" + n)

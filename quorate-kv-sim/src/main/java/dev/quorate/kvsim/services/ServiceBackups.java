@@ -7,8 +7,8 @@ import dev.quorate.backup.PieceRows;
 import dev.quorate.backup.SavedMetadata;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.SimArchive;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoreProcess;
-import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.metadata.IssuedNumbers;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
@@ -64,7 +64,7 @@ public final class ServiceBackups {
         long begun = ++service.lastSent;
         try (ClusterExport.Cut cut = SimArchive.export(process).cut()) {
             List<List<Bytes>> pages = new ArrayList<>();
-            for (VShardId vshard : CommandMix.VSHARDS) {
+            for (VShardId vshard : StoreDraws.VSHARDS) {
                 pages.add(new ArrayList<>());
                 cut.pieces(vshard, 100).forEachRemaining(pages.getLast()::add);
             }
@@ -88,7 +88,7 @@ public final class ServiceBackups {
                                 List.of(
                                         new StateMachine.Command(
                                                 1, 1, machine.loading(piece, List.of())))));
-        return CommandMix.VSHARDS.stream()
+        return StoreDraws.VSHARDS.stream()
                 .map(vshard -> NumberLists.read(machine, vshard))
                 .toList();
     }
@@ -108,7 +108,7 @@ public final class ServiceBackups {
                 Stream.concat(catalog.stream(), backup.lists().stream().flatMap(List::stream))
                         .reduce(begun, Math::max);
         service.requireWrites("a backup", null, catalog, write -> write.lastSent() < last);
-        for (VShardId vshard : CommandMix.VSHARDS) {
+        for (VShardId vshard : StoreDraws.VSHARDS) {
             service.requireWrites(
                     "a backup",
                     vshard,
@@ -183,10 +183,10 @@ public final class ServiceBackups {
     private void empty() {
         // the network may still hold writes with an unknown outcome
         cluster.simulation().run(Duration.ofSeconds(3));
-        while (CommandMix.VSHARDS.stream()
+        while (StoreDraws.VSHARDS.stream()
                 .anyMatch(vshard ->
                         !NumberLists.read(rest.owners(vshard).getFirst(), vshard).isEmpty())) {
-            CommandMix.VSHARDS.forEach(vshard -> service.send(vshard, NumberLists.DELETE));
+            StoreDraws.VSHARDS.forEach(vshard -> service.send(vshard, NumberLists.DELETE));
             rest.await();
         }
         service.acknowledged.clear();
@@ -215,7 +215,7 @@ public final class ServiceBackups {
                         process.node.restore(), SimArchive.export(process), NAME, manifest);
         hasLoaded = true;
         for (List<VShardId> round : manifest.rounds()) {
-            List<VShardId> vshards = new ArrayList<>(CommandMix.VSHARDS);
+            List<VShardId> vshards = new ArrayList<>(StoreDraws.VSHARDS);
             vshards.retainAll(round);
             Collections.shuffle(vshards, service.random);
             vshards.forEach(vshard ->
@@ -225,7 +225,7 @@ public final class ServiceBackups {
     }
 
     private void requireRestored(Backup backup, SavedMetadata saved, boolean mayBeCancelled) {
-        for (VShardId vshard : CommandMix.VSHARDS) {
+        for (VShardId vshard : StoreDraws.VSHARDS) {
             List<Long> expected = backup.lists().get(vshard.value());
             for (StateMachine replica : rest.owners(vshard)) {
                 List<Long> found = NumberLists.read(replica, vshard);

@@ -1,13 +1,13 @@
 package dev.quorate.kvsim.services;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.kvsim.cluster.SimProgram;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoreProcess;
-import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
-import dev.quorate.node.WholeState;
+import dev.quorate.node.BackupCut;
 import dev.quorate.service.Services;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
@@ -73,7 +73,7 @@ public final class SimService extends SimProgram {
     }
 
     public void write() {
-        send(random.pick(CommandMix.VSHARDS), ++lastSent);
+        send(random.pick(StoreDraws.VSHARDS), ++lastSent);
     }
 
     public void changeCatalog() {
@@ -124,7 +124,7 @@ public final class SimService extends SimProgram {
         process.spawn(() -> {
             try {
                 operation.accept(process);
-            } catch (WholeState.Failed failed) {
+            } catch (BackupCut.Failed failed) {
                 cluster.event("an operation on " + process.id + " failed: " + failed.getMessage());
                 process.sleep(50_000_000);
             } finally {

@@ -2,16 +2,17 @@ package dev.quorate.kvsim.store;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.backup.BackupManifest;
+import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.kvsim.cluster.SimArchive;
 import dev.quorate.kvsim.cluster.SimEngine;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoreMachine;
 import dev.quorate.kvsim.cluster.StoreProcess;
-import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.kvsim.redis.RedisCall;
 import dev.quorate.kvsim.redis.ShardHistory;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
-import dev.quorate.node.WholeState;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.backup.ClusterExport;
 import dev.quorate.node.backup.ClusterImport;
 import dev.quorate.types.Bytes;
@@ -53,7 +54,7 @@ public final class BackupOperator {
             RedisCall fill =
                     store.commands.call(
                             RedisCall.Kind.WRITE,
-                            store.random.pick(CommandMix.VSHARDS),
+                            store.random.pick(StoreDraws.VSHARDS),
                             "sadd @e" + " N".repeat(1 + store.random.nextInt(60)));
             after(fill, this::backUp);
         } else {
@@ -147,7 +148,7 @@ public final class BackupOperator {
         process.spawn(() -> {
             try {
                 operation.accept(process);
-            } catch (WholeState.Failed failed) {
+            } catch (BackupCut.Failed failed) {
                 store.cluster.event(
                         "an operation on " + process.id + " failed: " + failed.getMessage());
                 process.sleep(50_000_000);
@@ -161,7 +162,7 @@ public final class BackupOperator {
         int pieceBytes = store.random.pick(List.of(300, 2_000));
         try (ClusterExport.Cut cut = SimArchive.export(process).cut()) {
             List<List<Bytes>> pieces = new ArrayList<>();
-            for (VShardId vshard : CommandMix.VSHARDS) {
+            for (VShardId vshard : StoreDraws.VSHARDS) {
                 pieces.add(new ArrayList<>());
                 cut.pieces(vshard, pieceBytes).forEachRemaining(pieces.getLast()::add);
             }
@@ -181,13 +182,14 @@ public final class BackupOperator {
     /// A backup holds all vShards as they were at one moment.
     private void verify(Backup backup) {
         long micros = store.oracle.laterMicros();
-        for (VShardId vshard : CommandMix.VSHARDS) {
+        for (VShardId vshard : StoreDraws.VSHARDS) {
             StoreMachine loaded =
                     new StoreMachine(
                             new GroupId(1),
                             store.sizes,
                             StoreMachine.Observer.NONE,
-                            new SimEngine());
+                            new SimEngine(),
+                            KvStateMachine::new);
             long index = 0;
             for (Bytes piece : backup.pieces().get(vshard.value())) {
                 index++;
@@ -222,11 +224,11 @@ public final class BackupOperator {
         if (store.cluster.isHarsh() && store.random.chance(0.4)) {
             cancelWithin(20_000_000);
         }
-        for (VShardId vshard : CommandMix.VSHARDS) {
+        for (VShardId vshard : StoreDraws.VSHARDS) {
             restore.load(vshard, backup.pieces().get(vshard.value()), backup.stampMicros());
         }
         restore.end();
-        for (VShardId vshard : CommandMix.VSHARDS) {
+        for (VShardId vshard : StoreDraws.VSHARDS) {
             if (store.oracle.restored.getOrDefault(vshard, 0L) < number) {
                 throw store.cluster.unsafe("a restore reports success without " + vshard);
             }

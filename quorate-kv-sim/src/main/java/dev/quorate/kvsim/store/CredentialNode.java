@@ -1,8 +1,8 @@
 package dev.quorate.kvsim.store;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.listener.client.SharedPassword;
 import dev.quorate.listener.client.UserStore;

@@ -1,8 +1,8 @@
 package dev.quorate.kvsim.store;
 
 import dev.quorate.kvsim.cluster.ClusterRest;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoredRows;
-import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.kvsim.redis.RedisCall;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.shard.ShardTable;
@@ -34,12 +34,12 @@ public final class FinalChecks {
         store.lateSteps.stop();
         cluster.simulation().heal();
         cluster.await("all operations to end", LIMIT, () -> backups.settle() + rest.unfinished());
-        for (VShardId vshard : CommandMix.VSHARDS) {
+        for (VShardId vshard : StoreDraws.VSHARDS) {
             serve(() -> store.commands.call(RedisCall.Kind.WRITE, vshard, "incrby @n N"), backups);
             serve(() -> store.commands.call(RedisCall.Kind.READ, vshard, "get @n"), backups);
         }
         cluster.await("replicas to be equal", LIMIT, () -> backups.settle() + rest.unfinished());
-        CommandMix.VSHARDS.forEach(this::requireModel);
+        StoreDraws.VSHARDS.forEach(this::requireModel);
         serve(() -> RedisCall.FLUSHALL, backups);
         cluster.await("all rows to be removed", LIMIT, this::leftovers);
     }
@@ -99,7 +99,7 @@ public final class FinalChecks {
             return busy;
         }
         // a write with an unknown outcome may have arrived after FLUSHALL
-        if (CommandMix.VSHARDS.stream()
+        if (StoreDraws.VSHARDS.stream()
                 .map(store.oracle::history)
                 .anyMatch(history -> history.cleared < history.version())) {
             store.admin.send(List.of(RedisCall.FLUSHALL), _ -> {});

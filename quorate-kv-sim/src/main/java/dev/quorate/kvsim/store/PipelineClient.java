@@ -2,6 +2,7 @@ package dev.quorate.kvsim.store;
 
 import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.kvsim.redis.RedisCall;
+import dev.quorate.kvsim.redis.RedisPorts;
 import dev.quorate.kvsim.redis.RespChannel;
 import dev.quorate.listener.topology.ListenerRole;
 import java.util.ArrayDeque;
@@ -47,7 +48,7 @@ public final class PipelineClient {
     public void send(List<RedisCall> calls, Consumer<Boolean> ended) {
         if (channel == null || (wasRefused && pending.isEmpty())) {
             process = target.get();
-            channel = process == null ? null : process.connect(role);
+            channel = process == null ? null : RedisPorts.of(process).connect(role);
             wasRefused = false;
         }
         List<RedisCall> packet = new ArrayList<>();

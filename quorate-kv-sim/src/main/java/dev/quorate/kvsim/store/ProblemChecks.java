@@ -1,8 +1,8 @@
 package dev.quorate.kvsim.store;
 
 import dev.quorate.kvsim.cluster.ClusterRest;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoreProcess;
-import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.kvsim.redis.RedisCall;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
@@ -88,7 +88,7 @@ public final class ProblemChecks {
         List<Probe> probes =
                 store.nodes().stream()
                         .flatMap(node ->
-                                CommandMix.VSHARDS.stream().map(vshard -> new Probe(node, vshard)))
+                                StoreDraws.VSHARDS.stream().map(vshard -> new Probe(node, vshard)))
                         .toList();
         store.repeat(Duration.ofSeconds(2), () -> probes.forEach(Probe::send));
         cluster.simulation().run(PROBED);

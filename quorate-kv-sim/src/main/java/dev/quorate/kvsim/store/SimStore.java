@@ -4,14 +4,17 @@ import dev.quorate.core.NodeEffect;
 import dev.quorate.gather.QueryLimits;
 import dev.quorate.kv.route.KeyCount;
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.kvsim.cluster.MoveChecks;
 import dev.quorate.kvsim.cluster.SimEngine;
 import dev.quorate.kvsim.cluster.SimProgram;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoreMachine;
 import dev.quorate.kvsim.cluster.StoreProcess;
 import dev.quorate.kvsim.cluster.StoredRows;
 import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.kvsim.redis.RedisCall;
+import dev.quorate.kvsim.redis.RedisPorts;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
@@ -70,7 +73,7 @@ public final class SimStore extends SimProgram {
             ListenerRole role =
                     i > 0 && random.nextBoolean() ? ListenerRole.CLUSTER : ListenerRole.PLAIN;
             PipelineClient client = new PipelineClient(this, role);
-            VShardId favourite = random.pick(CommandMix.VSHARDS);
+            VShardId favourite = random.pick(StoreDraws.VSHARDS);
             clients.add(client);
             repeat(cluster.config().load().thinkMax(), () -> burst(client, role, favourite));
         }
@@ -90,7 +93,10 @@ public final class SimStore extends SimProgram {
     /// Adds the clients of the cluster's list of scripts.
     public void startScripts(BackupOperator backups) {
         ScriptClients started =
-                new ScriptClients(this, process -> process.connect(ListenerRole.PLAIN), isCalm);
+                new ScriptClients(
+                        this,
+                        process -> RedisPorts.of(process).connect(ListenerRole.PLAIN),
+                        isCalm);
         scripts = started;
         repeat(
                 Duration.ofMillis(60),
@@ -105,7 +111,7 @@ public final class SimStore extends SimProgram {
         if (isQuiet || client.inFlight() >= PIPELINE_MAX) {
             return;
         }
-        VShardId vshard = random.nextBoolean() ? favourite : random.pick(CommandMix.VSHARDS);
+        VShardId vshard = random.nextBoolean() ? favourite : random.pick(StoreDraws.VSHARDS);
         List<RedisCall> calls = new ArrayList<>();
         for (int left = 1 + random.nextInt(6); left > 0; left--) {
             calls.add(commands.next(vshard));
@@ -124,7 +130,7 @@ public final class SimStore extends SimProgram {
                         process.node.newTransactionClient(this::create))
                 .host
                 .register(KeyCount.OPERATION);
-        process.listen(ListenerRole.PLAIN); // answers the other nodes
+        RedisPorts.of(process).listen(ListenerRole.PLAIN); // answers the other nodes
     }
 
     @Override
@@ -143,7 +149,7 @@ public final class SimStore extends SimProgram {
 
     @Override
     public StoredMachine create(GroupId group) {
-        return new StoreMachine(group, sizes, oracle, new SimEngine());
+        return new StoreMachine(group, sizes, oracle, new SimEngine(), KvStateMachine::new);
     }
 
     @Override

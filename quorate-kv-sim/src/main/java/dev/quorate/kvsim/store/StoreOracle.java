@@ -8,6 +8,7 @@ import dev.quorate.kv.command.ScriptCall;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.state.KvStateMachine;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoreMachine;
 import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.kvsim.redis.DirectAccess;
@@ -78,8 +79,8 @@ final class StoreOracle implements StoreMachine.Observer {
     /// For each vShard, the versions of a connection's last write and of the latest state that it
     /// has seen. Consecutive reads run side by side.
     static final class Order {
-        private final int[] written = new int[CommandMix.VSHARDS.size()];
-        private final int[] seen = new int[CommandMix.VSHARDS.size()];
+        private final int[] written = new int[StoreDraws.VSHARDS.size()];
+        private final int[] seen = new int[StoreDraws.VSHARDS.size()];
     }
 
     private record Position(GroupId group, long index, long stampMicros) {}
@@ -97,7 +98,7 @@ final class StoreOracle implements StoreMachine.Observer {
 
     private final SimCluster cluster;
     private final List<ShardHistory> histories =
-            Stream.generate(ShardHistory::new).limit(CommandMix.VSHARDS.size()).toList();
+            Stream.generate(ShardHistory::new).limit(StoreDraws.VSHARDS.size()).toList();
     private final Map<Position, List<Object>> applied = new HashMap<>();
 
     /// What was applied before a recovery, after which positions may be used again.
@@ -270,7 +271,7 @@ final class StoreOracle implements StoreMachine.Observer {
             }
             open.remove(write);
         } else if (openClears > 0 && write instanceof KvWrite.Clear clear) {
-            for (VShardId vshard : CommandMix.VSHARDS) {
+            for (VShardId vshard : StoreDraws.VSHARDS) {
                 if (clear.vshards().next(vshard.value()) == vshard.value()) {
                     effects.accept(
                             new Effect(

@@ -1,12 +1,12 @@
 package dev.quorate.kvsim.transactions;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.transaction.KeyTransactions;
 import dev.quorate.kvsim.cluster.SimProgram;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.kvsim.cluster.StoreProcess;
-import dev.quorate.kvsim.redis.CommandMix;
 import dev.quorate.kvsim.transactions.AppendHistory.Call;
 import dev.quorate.kvsim.transactions.SlotListMachine.Op;
 import dev.quorate.node.RejectedException;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class ListClients {
     /// Two slots of each vShard.
     private static final List<Integer> SLOTS =
-            CommandMix.VSHARDS.stream()
+            StoreDraws.VSHARDS.stream()
                     .map(vshard -> vshard.value() * KeySlot.PER_VSHARD)
                     .flatMap(slot -> Stream.of(slot, slot + 1))
                     .toList();

@@ -1,10 +1,10 @@
 package dev.quorate.kvsim.transactions;
 
-import dev.quorate.core.NodeCore;
+import dev.quorate.core.CoreOptions;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.kvsim.cluster.ClusterRest;
 import dev.quorate.kvsim.cluster.SimProgram;
-import dev.quorate.kvsim.redis.CommandMix;
+import dev.quorate.kvsim.cluster.StoreDraws;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.sim.SimCluster;
 import dev.quorate.sim.StoredMachine;
@@ -52,7 +52,7 @@ public final class SimTransactions extends SimProgram {
                     return busy.isEmpty() ? leftover(rest) : busy;
                 });
         Map<Integer, SlotList> lists = new TreeMap<>();
-        for (VShardId vshard : CommandMix.VSHARDS) {
+        for (VShardId vshard : StoreDraws.VSHARDS) {
             int first = vshard.value() * KeySlot.PER_VSHARD;
             lists.putAll(
                     ((SlotListMachine) rest.owners(vshard).getFirst())
@@ -96,8 +96,8 @@ public final class SimTransactions extends SimProgram {
     }
 
     @Override
-    public void configure(NodeCore core) {
-        core.limitTransactions(limits);
+    public CoreOptions configure(CoreOptions usual) {
+        return usual.withTransactions(limits);
     }
 
     @Override

@@ -5,8 +5,8 @@ import dev.quorate.kv.pubsub.PubSub;
 import dev.quorate.listener.client.SettingBroadcast;
 import dev.quorate.listener.client.SettingStore;
 import dev.quorate.listener.request.RefusedException;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.ServedCluster;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +23,7 @@ public final class EventSetting {
     private String applied = "";
     private CompletableFuture<Void> inForce = CompletableFuture.completedFuture(null);
 
-    EventSetting(Cluster cluster, SettingStore store, PubSub pubSub) {
+    EventSetting(ServedCluster cluster, SettingStore store, PubSub pubSub) {
         this.store = store;
         this.pubSub = pubSub;
         scheduler = cluster.scheduler();

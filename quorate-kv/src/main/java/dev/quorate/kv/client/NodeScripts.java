@@ -2,9 +2,9 @@ package dev.quorate.kv.client;
 
 import dev.quorate.kv.script.CompiledScript;
 import dev.quorate.kv.script.LuaInterpreter;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.NodeOperation;
@@ -55,11 +55,11 @@ public final class NodeScripts {
         }
     }
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final ScriptCache cache;
     private final Lookup lookup;
 
-    NodeScripts(Cluster cluster, ScriptCache cache) {
+    NodeScripts(ServedCluster cluster, ScriptCache cache) {
         this.cluster = cluster;
         this.cache = cache;
         lookup = new Lookup(cache);

@@ -3,7 +3,7 @@ package dev.quorate.kv.client;
 import dev.quorate.kv.pubsub.PubSub;
 import dev.quorate.listener.client.ClientRegistry;
 import dev.quorate.listener.client.ListenerOptions;
-import dev.quorate.node.Cluster;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.remote.RemoteCalls;
 import org.jspecify.annotations.Nullable;
 
@@ -15,12 +15,13 @@ public final class StoreClients extends ClientRegistry {
     private final NodeScripts nodeScripts;
 
     /// Creates the registry of a server without clients.
-    public StoreClients(Cluster cluster, ListenerOptions options) {
+    public StoreClients(ServedCluster cluster, ListenerOptions options) {
         this(cluster, options, RemoteCalls.of(cluster));
     }
 
     /// Creates the registry, with the given calls for the commands `Q.*`.
-    public StoreClients(Cluster cluster, ListenerOptions options, @Nullable RemoteCalls remote) {
+    public StoreClients(
+            ServedCluster cluster, ListenerOptions options, @Nullable RemoteCalls remote) {
         super(cluster, options, remote);
         this.pubSub = new PubSub(cluster);
         this.eventSetting = new EventSetting(cluster, options.settings(), pubSub);

@@ -21,8 +21,8 @@ import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.listener.request.RefusedException;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.topology.ListenerRole;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.Shards;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
@@ -36,7 +36,7 @@ public final class CommandDispatcher extends RequestDispatcher {
     private static final long INFO_BYTES_MAX = 64 << 10;
     private static final int PLAIN_RETRY_FACTOR = 3;
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final ListenerOptions options;
     private final StoreClients clients;
     private final ListenerRole role;
@@ -60,7 +60,7 @@ public final class CommandDispatcher extends RequestDispatcher {
     /// @param clients shared by all listeners of the server
     /// @param listener with the actual port, where the options may allow any
     public CommandDispatcher(
-            Cluster cluster,
+            ServedCluster cluster,
             ListenerOptions options,
             StoreClients clients,
             ListenerOptions.Listener listener) {

@@ -18,7 +18,7 @@ import dev.quorate.listener.request.RefusedException;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.topology.HostPort;
 import dev.quorate.listener.topology.ListenerRole;
-import dev.quorate.node.Cluster;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.config.AnnouncedAddress;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
@@ -49,7 +49,7 @@ final class SentinelCommands {
 
     private static final Bytes SWITCH_CHANNEL = Bytes.utf8("+switch-master");
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final PubSub pubSub;
     private final ListenerOptions.Listener listener;
     private final boolean isNamed;
@@ -57,7 +57,7 @@ final class SentinelCommands {
     private @Nullable HostPort lastMaster;
 
     SentinelCommands(
-            Cluster cluster,
+            ServedCluster cluster,
             ListenerOptions options,
             PubSub pubSub,
             ListenerOptions.Listener listener) {

@@ -1,13 +1,13 @@
 package dev.quorate.kv.pubsub;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.listener.resp.Reply;
-import dev.quorate.node.Cluster;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.types.Backoff;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.KeySlot;
@@ -31,7 +31,7 @@ public final class Deliveries {
     private static final long PAUSE_NANOS_MIN = 200_000;
     private static final long PAUSE_NANOS_MAX = 5_000_000;
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final SubscriberNodes nodes;
 
     // guarded by this
@@ -79,7 +79,7 @@ public final class Deliveries {
         }
     }
 
-    Deliveries(Cluster cluster, SubscriberNodes nodes) {
+    Deliveries(ServedCluster cluster, SubscriberNodes nodes) {
         this.cluster = cluster;
         this.nodes = nodes;
     }

@@ -1,12 +1,12 @@
 package dev.quorate.kv.pubsub;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.ReplicatedGroup;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.Watch;
 import dev.quorate.service.ChangeReport;
 import dev.quorate.types.Bytes;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 ///
 /// @param query encodes the request for the changes after an index
 /// @param behind called for each reply that had no room for all changes
-record GroupLog(Cluster cluster, GroupId group, LongFunction<Bytes> query, Runnable behind)
+record GroupLog(ServedCluster cluster, GroupId group, LongFunction<Bytes> query, Runnable behind)
         implements Watch.Source {
     /// Shorter replies are complete.
     private static final int FULL_BYTES = 16 << 10;
@@ -43,7 +43,7 @@ record GroupLog(Cluster cluster, GroupId group, LongFunction<Bytes> query, Runna
     }
 
     /// The groups that can be asked now.
-    static List<GroupId> all(Cluster cluster) {
+    static List<GroupId> all(ServedCluster cluster) {
         ClusterView view = cluster.view();
         return Stream.concat(
                         view.groupOfVShard().stream(),
@@ -58,7 +58,7 @@ record GroupLog(Cluster cluster, GroupId group, LongFunction<Bytes> query, Runna
 
     /// Asks one group.
     static CompletableFuture<Outcome> ask(
-            Cluster cluster,
+            ServedCluster cluster,
             GroupId group,
             Bytes query,
             ReadLevel level,

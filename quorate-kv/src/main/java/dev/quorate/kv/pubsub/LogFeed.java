@@ -4,12 +4,12 @@ import static dev.quorate.raft.RaftConfig.Timing.CLOCK_DRIFT_PERCENT_MAX;
 import static dev.quorate.raft.RaftConfig.Timing.CLOCK_SKEW_MICROS_MAX;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.QueryCodec;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.CompactedException;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.Watch;
 import dev.quorate.service.Change;
 import dev.quorate.types.GroupId;
@@ -33,7 +33,7 @@ final class LogFeed {
     private static final long SKEW_WAIT_NANOS =
             2 * CLOCK_SKEW_MICROS_MAX * 1_000 * (100 + CLOCK_DRIFT_PERCENT_MAX) / 100;
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final LongFunction<KvQuery> query;
     private final Receiver receiver;
     private final Runnable lost;
@@ -69,7 +69,7 @@ final class LogFeed {
     /// @param lost called when something may have been missed, because this node was too slow
     /// @param behind called while a group has more than one reply can carry
     LogFeed(
-            Cluster cluster,
+            ServedCluster cluster,
             LongFunction<KvQuery> query,
             Receiver receiver,
             Runnable lost,

@@ -5,8 +5,8 @@ import dev.quorate.kv.command.PublishedMessage;
 import dev.quorate.listener.request.AccessRules;
 import dev.quorate.listener.resp.Glob;
 import dev.quorate.listener.resp.Reply;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public final class PubSub {
     private static final String LOST = "this node was too slow to follow the messages";
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final LogFeed messages;
     private final LogFeed keyChanges;
     private final Map<Topic, Map<Bytes, Set<Subscriber>>> subscribers = new EnumMap<>(Topic.class);
@@ -48,7 +48,7 @@ public final class PubSub {
     /// How often events were lost.
     private long eventLosses;
 
-    public PubSub(Cluster cluster) {
+    public PubSub(ServedCluster cluster) {
         this.cluster = cluster;
         backpressure = new Backpressure(cluster.scheduler());
         nodes = new SubscriberNodes(cluster, this);

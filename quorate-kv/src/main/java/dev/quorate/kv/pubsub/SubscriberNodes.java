@@ -1,8 +1,8 @@
 package dev.quorate.kv.pubsub;
 
-import dev.quorate.node.Cluster;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.NodeOperation;
@@ -50,13 +50,13 @@ public final class SubscriberNodes {
         }
     }
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final Local<Progress, List<Long>> progress;
     private final Local<List<Long>, List<Long>> pause;
     private final Set<GroupId> pausing = ConcurrentHashMap.newKeySet();
     private final Local<Subscriptions, List<Map.Entry<Bytes, Long>>> subscriptions;
 
-    SubscriberNodes(Cluster cluster, PubSub own) {
+    SubscriberNodes(ServedCluster cluster, PubSub own) {
         this.cluster = cluster;
         progress =
                 new Local<>(

@@ -1,7 +1,7 @@
 package dev.quorate.kv.route;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.Shards;
 import dev.quorate.session.SessionCommand;

@@ -2,8 +2,8 @@ package dev.quorate.kv.route;
 
 import dev.quorate.api.CauseWords;
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.command.DataCall;
 import dev.quorate.kv.command.DatabaseSizes;
 import dev.quorate.kv.command.KvQuery;
@@ -25,11 +25,11 @@ import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.resp.ReplyLimit;
 import dev.quorate.listener.topology.HostPort;
 import dev.quorate.listener.topology.ListenerRole;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.Shards;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.WriteTimes;
@@ -69,7 +69,7 @@ public final class ShardRoute {
     /// seconds, which outlasts the longest transaction.
     private static final int BUSY_DEADLINES = 13;
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final Shards shards;
     private final Duration deadline;
     private final Duration busyTime;
@@ -89,7 +89,7 @@ public final class ShardRoute {
     private final boolean isReplica;
 
     public ShardRoute(
-            Cluster cluster,
+            ServedCluster cluster,
             Shards shards,
             Duration deadline,
             ReadLevel reads,

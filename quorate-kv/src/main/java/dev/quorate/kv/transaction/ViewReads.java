@@ -4,8 +4,8 @@ import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite.Step;
 import dev.quorate.kv.state.StepKeys;
 import dev.quorate.listener.resp.Reply;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.GivingUp;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.call.view.SlotViews;
 import dev.quorate.node.transaction.TransactionRunner;
 import java.time.Duration;
@@ -34,11 +34,11 @@ public final class ViewReads {
         public static final Sizes DEFAULT = new Sizes(4_096, 1 << 20);
     }
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final TransactionRunner runner;
     private volatile Sizes sizes = Sizes.DEFAULT;
 
-    public ViewReads(Cluster cluster, TransactionRunner runner) {
+    public ViewReads(ServedCluster cluster, TransactionRunner runner) {
         this.cluster = cluster;
         this.runner = runner;
     }

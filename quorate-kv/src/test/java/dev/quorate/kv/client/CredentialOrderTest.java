@@ -14,7 +14,7 @@ import dev.quorate.metadata.MetadataOutcome;
 import dev.quorate.metadata.MetadataState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.ClusterVersion;
@@ -170,7 +170,7 @@ class CredentialOrderTest {
         List<NodeInfo> nodes =
                 List.of(
                         NodeInfo.joining(NODE, "h:1", "")
-                                .withWire(new WireRange(1, ClusterVersion.LATEST)));
+                                .withWire(new VersionRange(1, ClusterVersion.LATEST)));
         MetadataEntry batch = Founding.batch(ClusterId.parse("1".repeat(32)), nodes, 1, 1);
         return new MetadataState(MetadataView.EMPTY).apply(1, 1, batch).state();
     }

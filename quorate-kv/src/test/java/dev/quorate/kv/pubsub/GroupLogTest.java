@@ -3,8 +3,8 @@ package dev.quorate.kv.pubsub;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.KvServer;
 import dev.quorate.kv.KvStateMachines;
 import dev.quorate.kv.command.KvQuery;
@@ -83,7 +83,8 @@ class GroupLogTest {
     void aGapInAGroupWithoutVShardsIsReported(@TempDir Path directory) throws Exception {
         try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
                 Quorate node = Quorate.startSingle(directory, machines);
-                KvServer server = KvServer.start(node, ListenerOptions.at("127.0.0.1", 0));
+                KvServer server =
+                        KvServer.start(node.internal(), ListenerOptions.at("127.0.0.1", 0));
                 Client client = new Client(server.address())) {
             // more events than a group keeps while no node follows them
             for (int i = 0; i < 100; i++) {

@@ -75,7 +75,7 @@ class RemoteCommandsTest {
     @ParameterizedTest
     @EnumSource
     void everyPortServesAndListsItsOwnAddress(ListenerRole role) throws IOException {
-        KvServer server = served.listen(node, ServedNode.options(role));
+        KvServer server = served.listen(node.internal(), ServedNode.options(role));
         Client client = served.connect(server);
         String slots =
                 role == ListenerRole.PLAIN
@@ -83,7 +83,7 @@ class RemoteCommandsTest {
                         : "[[:0, :16383, 127.0.0.1:" + server.address().getPort() + "]]";
 
         assertThat(client.call("Q.WRITE stock " + role + " Long 2")).isEqualTo("\"2\"");
-        await().until(() -> !node.isNew());
+        await().until(() -> !node.internal().isNew());
         assertThat(client.call("Q.INFO"))
                 .startsWith("[:2, " + node.view().cluster() + ", :")
                 .endsWith(", " + slots + ", ACTIVE, ]");

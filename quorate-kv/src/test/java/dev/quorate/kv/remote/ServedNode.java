@@ -8,10 +8,10 @@ import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.Json;
 import dev.quorate.node.Procedures;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.remote.RemoteCalls;
 import dev.quorate.node.remote.RemoteCoordination;
 import dev.quorate.service.CommandRefused;
@@ -120,7 +120,7 @@ final class ServedNode implements AfterEachCallback {
                 .withThreads(1);
     }
 
-    KvServer listen(Cluster cluster, ListenerOptions options) throws IOException {
+    KvServer listen(ServedCluster cluster, ListenerOptions options) throws IOException {
         KvServer server = KvServer.start(cluster, options);
         open.push(server);
         return server;
@@ -146,10 +146,10 @@ final class ServedNode implements AfterEachCallback {
     KvServer listen(
             Quorate node, @Nullable RemoteCoordination coordination, ListenerOptions options)
             throws IOException {
-        RemoteCalls own = RemoteCalls.of(node);
+        RemoteCalls own = RemoteCalls.of(node.internal());
         KvServer server =
                 KvServer.start(
-                        node,
+                        node.internal(),
                         options,
                         new RemoteCalls(own.data(), coordination, own.feed(), own.logMicros()));
         open.push(server);

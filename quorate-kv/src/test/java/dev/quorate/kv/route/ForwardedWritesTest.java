@@ -3,8 +3,8 @@ package dev.quorate.kv.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.Scheduler;
 import dev.quorate.node.Shards;
 import dev.quorate.types.Bytes;

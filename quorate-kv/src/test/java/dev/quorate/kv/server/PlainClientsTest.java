@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Code;
 import dev.quorate.api.Outcome.Retry;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.kv.KvServer;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.types.GroupId;

@@ -2,8 +2,8 @@ package dev.quorate.kv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.KvServer;
 import dev.quorate.listener.client.ListenerOptions;
 import dev.quorate.listener.topology.ListenerRole;

@@ -1,9 +1,9 @@
 package dev.quorate.kv.server;
 
 import dev.quorate.metadata.ClosedState;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.Queries;
 import dev.quorate.node.ReplicatedGroup;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.call.RemoteParts;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// An open cluster of the latest version, which has only the view and the shards of a test.
-public abstract class StubCluster implements Cluster {
+public abstract class StubCluster implements ServedCluster {
     @Override
     public Map<NodeId, String> addresses(String purpose) {
         return Map.of();
@@ -71,7 +71,7 @@ public abstract class StubCluster implements Cluster {
     }
 
     @Override
-    public Cluster completingOn(Executor executor) {
+    public ServedCluster completingOn(Executor executor) {
         return this;
     }
 }

@@ -40,7 +40,7 @@ class ViewReadsTest {
         node = Quorate.startSingle(directory, machines);
         server =
                 KvServer.start(
-                        node,
+                        node.internal(),
                         ListenerOptions.of(
                                 new ListenerOptions.Listener(ListenerRole.PLAIN, "127.0.0.1", 0)));
         client = new Client(server.address());

@@ -1,7 +1,7 @@
 package dev.quorate.listener.client;
 
 import dev.quorate.listener.topology.ListenerRole;
-import dev.quorate.node.Cluster;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.remote.RemoteCalls;
 import io.netty.channel.Channel;
 import java.time.Duration;
@@ -34,13 +34,14 @@ public class ClientRegistry {
     private volatile Duration idle;
 
     /// Creates the registry of a server without clients.
-    public ClientRegistry(Cluster cluster, ListenerOptions options) {
+    public ClientRegistry(ServedCluster cluster, ListenerOptions options) {
         this(cluster, options, RemoteCalls.of(cluster));
     }
 
     /// Creates the registry, with the given calls for the commands `Q.*`.
     @SuppressWarnings("this-escape") // the callbacks use only this class, and find no clients yet
-    public ClientRegistry(Cluster cluster, ListenerOptions options, @Nullable RemoteCalls remote) {
+    public ClientRegistry(
+            ServedCluster cluster, ListenerOptions options, @Nullable RemoteCalls remote) {
         this.remote = remote;
         this.users = new Users(options.users(), options.password(), this::disconnectUsers);
         this.memory = new ClientMemory(options.clientBytesMax());

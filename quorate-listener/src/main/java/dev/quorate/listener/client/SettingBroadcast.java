@@ -1,8 +1,8 @@
 package dev.quorate.listener.client;
 
-import dev.quorate.node.Cluster;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.NodeOperation;
@@ -41,12 +41,12 @@ public final class SettingBroadcast {
         }
     }
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final Refresh refresh;
 
     /// @param operation its name, equal on all nodes
     /// @param enforce waits for the present value, and applies it to the clients of this node
-    public SettingBroadcast(Cluster cluster, String operation, Runnable enforce) {
+    public SettingBroadcast(ServedCluster cluster, String operation, Runnable enforce) {
         this.cluster = cluster;
         refresh = new Refresh(operation, enforce);
         Queries queries = cluster.queries();

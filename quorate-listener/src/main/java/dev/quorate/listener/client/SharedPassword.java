@@ -1,8 +1,8 @@
 package dev.quorate.listener.client;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.Credentials;
@@ -10,10 +10,10 @@ import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.ObserverRights;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
@@ -50,7 +50,10 @@ public final class SharedPassword {
     /// @param password empty for none
     /// @param zero group 0
     public SharedPassword(
-            Cluster node, ReplicatedGroup zero, Supplier<MetadataView> views, Bytes password) {
+            ServedCluster node,
+            ReplicatedGroup zero,
+            Supplier<MetadataView> views,
+            Bytes password) {
         this.zero = zero;
         this.views = views;
         self = node.view().self();

@@ -20,9 +20,9 @@ import dev.quorate.listener.topology.HostPort;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.listener.topology.Topology;
 import dev.quorate.metadata.ClosedState;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.config.AnnouncedAddress;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -61,7 +61,7 @@ public class RequestDispatcher {
                     "q.putsetting",
                     "q.settings");
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final ListenerOptions options;
     private final ClientRegistry clients;
     private final ListenerRole role;
@@ -78,7 +78,7 @@ public class RequestDispatcher {
     /// @param clients shared by all listeners of the server
     /// @param listener with the actual port, where the options may allow any
     public RequestDispatcher(
-            Cluster cluster,
+            ServedCluster cluster,
             ListenerOptions options,
             ClientRegistry clients,
             ListenerOptions.Listener listener) {
@@ -88,7 +88,7 @@ public class RequestDispatcher {
     /// Creates a dispatcher with other commands.
     @SuppressWarnings("this-escape") // the topology is asked for by requests only
     protected RequestDispatcher(
-            Cluster cluster,
+            ServedCluster cluster,
             ListenerOptions options,
             ClientRegistry clients,
             ListenerOptions.Listener listener,
@@ -240,7 +240,7 @@ public class RequestDispatcher {
         }
     }
 
-    /// See [Cluster#whyClientsLeave].
+    /// See [ServedCluster#whyClientsLeave].
     public String whyClientsLeave() {
         return whyClientsLeave;
     }

@@ -12,7 +12,7 @@ import dev.quorate.listener.request.CommandSpec;
 import dev.quorate.listener.request.RefusedException;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.listener.topology.Topology;
-import dev.quorate.node.Cluster;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.remote.RemoteCalls;
 import dev.quorate.node.remote.RemoteError;
 import dev.quorate.types.Bytes;
@@ -88,7 +88,7 @@ public final class RemoteCommands {
                                     CommandFlag.NO_AUTH)
                             .runs(RemoteCommands::refuseTag));
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final @Nullable RemoteCalls calls;
     private final Users users;
     private final ListenerRole role;
@@ -105,7 +105,7 @@ public final class RemoteCommands {
     ///
     /// @param calls null if it does not run in a node
     public RemoteCommands(
-            Cluster cluster,
+            ServedCluster cluster,
             @Nullable RemoteCalls calls,
             Users users,
             ListenerRole role,

@@ -3,7 +3,7 @@ package dev.quorate.listener.remote;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.listener.topology.Topology;
-import dev.quorate.node.Cluster;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.Watch;
 import dev.quorate.node.remote.RemoteCoordination;
 import dev.quorate.node.remote.RemoteData;
@@ -65,7 +65,7 @@ public final class RemoteReplies {
             Topology topology,
             ListenerRole role,
             long logMicros,
-            Cluster cluster,
+            ServedCluster cluster,
             boolean isBrief) {
         Set<Object> listed = new HashSet<>();
         List<Reply> slots = new ArrayList<>();

@@ -9,7 +9,7 @@ import dev.quorate.listener.handler.RequestDispatcher;
 import dev.quorate.listener.resp.Protocol;
 import dev.quorate.listener.resp.Reply;
 import dev.quorate.listener.resp.ReplyWriter;
-import dev.quorate.node.Cluster;
+import dev.quorate.node.ServedCluster;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -35,7 +35,7 @@ public final class ClientInitializer {
 
     /// Serves the clients of a listener without the store; see [RequestDispatcher].
     public static ClientInitializer withoutStore(
-            Cluster cluster,
+            ServedCluster cluster,
             ListenerOptions options,
             ClientRegistry clients,
             ListenerOptions.Listener listener) {

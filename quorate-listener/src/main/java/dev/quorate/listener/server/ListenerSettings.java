@@ -40,7 +40,7 @@ public final class ListenerSettings {
         Bytes password = PasswordFile.read(config);
         SharedPassword shared =
                 new SharedPassword(
-                        quorate,
+                        quorate.internal(),
                         quorate.group(GroupId.METADATA),
                         quorate.metadata()::view,
                         password);

@@ -1,6 +1,6 @@
 package dev.quorate.entity.wire;
 
-import dev.quorate.entity.EntityLimits;
+import dev.quorate.entity.EntityChecks;
 import dev.quorate.entity.EntityType;
 import dev.quorate.message.Message;
 import dev.quorate.service.WatchRequest;
@@ -47,7 +47,7 @@ public sealed interface EntityRequest {
         ///   replicas could not read it
         public static Call of(
                 EntityType type, String key, Message<?> message, @Nullable Once once) {
-            EntityLimits.requireKey(key, "the key of an entity");
+            EntityChecks.requireKey(key, "the key of an entity");
             EntityType.Handler handler = type.handlerOf(message);
             Bytes payload = handler.messages().encodeRequest(message);
             return new Call(
@@ -74,7 +74,7 @@ public sealed interface EntityRequest {
                 throw new IllegalArgumentException(
                         "a result is kept between a second and ten years: " + kept);
             }
-            if (EntityLimits.requireKey(key, "the idempotency key").isEmpty()) {
+            if (EntityChecks.requireKey(key, "the idempotency key").isEmpty()) {
                 throw new IllegalArgumentException("an idempotency key must not be empty");
             }
             return new Once(key, kept.toNanos() / 1_000);

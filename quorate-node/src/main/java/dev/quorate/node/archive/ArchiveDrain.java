@@ -2,7 +2,7 @@ package dev.quorate.node.archive;
 
 import dev.quorate.backup.ArchiveHeartbeat;
 import dev.quorate.metadata.RestorableRange;
-import dev.quorate.node.WholeState;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.backup.BackupFailed;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,11 +41,11 @@ public record ArchiveDrain(ArchiveHost host, ArchivePlan plan, ArchiveTiming tim
                 if (wantedMicros == Long.MAX_VALUE) {
                     wantedMicros = host.groups().mark(MARK);
                 }
-            } catch (IOException | BackupFailed | WholeState.Failed failed) {
+            } catch (IOException | BackupFailed | BackupCut.Failed failed) {
                 last =
                         new Result(
                                 last.untilMicros(),
-                                failed instanceof WholeState.Failed
+                                failed instanceof BackupCut.Failed
                                         ? String.valueOf(failed.getMessage())
                                         : host.explain(failed, plan.target()));
             }

@@ -5,8 +5,8 @@ import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.ClosedStates;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.BackupFailed;
 import dev.quorate.node.backup.ChangeSource;
 import dev.quorate.node.backup.ChangesMissed;
@@ -171,7 +171,7 @@ public final class ArchiveDriver implements AutoCloseable {
             return execute(effect);
         } catch (ChangesMissed missed) {
             return new ArchiveControl.Input.Missed(String.valueOf(missed.getMessage()));
-        } catch (WholeState.Failed silent) {
+        } catch (BackupCut.Failed silent) {
             return new ArchiveControl.Input.Unanswered(String.valueOf(silent.getMessage()));
         } catch (IOException | RuntimeException failure) {
             return new ArchiveControl.Input.Failed(host.explain(failure, plan.target()));
@@ -342,7 +342,7 @@ public final class ArchiveDriver implements AutoCloseable {
                                     bounds.recordedBytesMax());
                 }
             }
-        } catch (WholeState.Failed lost) {
+        } catch (BackupCut.Failed lost) {
             // the round cannot be repeated, so the writer must begin again at the head
             throw new IOException(lost.getMessage(), lost);
         }

@@ -1,8 +1,8 @@
 package dev.quorate.node.archive;
 
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Scheduler;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.backup.ArchiveClient;
 import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.types.NodeId;
@@ -29,7 +29,7 @@ public interface ArchiveHost {
 
     Scheduler scheduler();
 
-    WholeState state();
+    BackupCut state();
 
     ArchiveClient groups();
 

@@ -4,7 +4,7 @@ import dev.quorate.backup.BackupManifest;
 import dev.quorate.backup.SavedMetadata;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataView;
-import dev.quorate.node.call.ProgramShapes;
+import dev.quorate.node.call.ProgramSchemas;
 import dev.quorate.types.Bytes;
 import java.util.List;
 import java.util.SortedMap;
@@ -28,7 +28,7 @@ final class CurrentManifest {
     /// @param formats of the cluster's machines
     @SuppressWarnings("ReferenceEquality") // a catalog is immutable, and costly to compare
     BackupManifest of(MetadataView view, List<String> formats, long nowNanos) {
-        SortedMap<String, Bytes> shapes = ProgramShapes.forBackup(view);
+        SortedMap<String, Bytes> shapes = ProgramSchemas.forBackup(view);
         Known last = known;
         if (last == null
                 || ClosedState.in(view) != null

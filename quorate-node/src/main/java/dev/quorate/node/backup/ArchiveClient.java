@@ -1,13 +1,13 @@
 package dev.quorate.node.backup;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.backup.ArchiveHeartbeat;
 import dev.quorate.backup.ArchiveTick;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Scheduler;
-import dev.quorate.node.WholeState;
 import dev.quorate.read.RecordedQuery;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -24,13 +24,13 @@ import java.util.function.Function;
 /// recordings of changes. Methods block. Thread-safe.
 public final class ArchiveClient {
     static final Duration ARCHIVE_REQUEST = Duration.ofSeconds(2);
-    private final WholeState state;
+    private final BackupCut state;
     private final Function<GroupId, ReplicatedGroup> groups;
     private final Scheduler scheduler;
 
     /// Creates a client on one node.
     public ArchiveClient(
-            WholeState state, Function<GroupId, ReplicatedGroup> groups, Scheduler scheduler) {
+            BackupCut state, Function<GroupId, ReplicatedGroup> groups, Scheduler scheduler) {
         this.state = state;
         this.groups = groups;
         this.scheduler = scheduler;
@@ -38,7 +38,7 @@ public final class ArchiveClient {
 
     /// Creates a client on a running node.
     public ArchiveClient(Quorate node) {
-        this(WholeState.of(node), node::group, node.scheduler());
+        this(BackupCut.of(node), node::group, node.internal().scheduler());
     }
 
     /// Sends a command of the archive to groups.
@@ -73,7 +73,7 @@ public final class ArchiveClient {
     ///
     /// @return a log time up to which a segment has it, and all writes that were acknowledged
     ///   before
-    /// @throws WholeState.Failed if a group does not reply
+    /// @throws BackupCut.Failed if a group does not reply
     public long mark(long number) {
         List<GroupId> all = ReplicaFollower.dataGroups(state.confirmed());
         // in all groups, since one of them may be merged away
@@ -92,7 +92,7 @@ public final class ArchiveClient {
     private static long latest(List<GroupId> all, Map<GroupId, Long> times) {
         for (GroupId group : all) {
             if (!times.containsKey(group)) {
-                throw new WholeState.Failed(
+                throw new BackupCut.Failed(
                         group + " accepts no writes: see `quorate health`, and try again");
             }
         }
@@ -133,7 +133,7 @@ public final class ArchiveClient {
         return scheduler.nanos();
     }
 
-    WholeState state() {
+    BackupCut state() {
         return state;
     }
 }

@@ -32,7 +32,7 @@ public interface ChangeSource {
     /// Reads all changes up to the lowest closed time of any group: no transaction has a part
     /// before it that is still to come (rule R33). The caller must have stored the previous round.
     ///
-    /// @throws WholeState.Failed if a group does not reply; nothing is lost
+    /// @throws BackupCut.Failed if a group does not reply; nothing is lost
     /// @throws ChangesMissed if changes are lost
     Round round();
 

@@ -1,17 +1,17 @@
 package dev.quorate.node.backup;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.backup.BackupManifest;
 import dev.quorate.backup.SavedMetadata;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Scheduler;
-import dev.quorate.node.WholeState;
-import dev.quorate.node.call.ProgramShapes;
+import dev.quorate.node.call.ProgramSchemas;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.read.GroupQuery;
 import dev.quorate.types.Bytes;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterExport {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(3);
 
-    private final WholeState state;
+    private final BackupCut state;
     private final Function<GroupId, ReplicatedGroup> groups;
     private final Scheduler scheduler;
     private final ExportCalls calls;
@@ -46,7 +46,7 @@ public final class ClusterExport {
 
     /// Creates an export through one node.
     public ClusterExport(
-            WholeState state, Function<GroupId, ReplicatedGroup> groups, Scheduler scheduler) {
+            BackupCut state, Function<GroupId, ReplicatedGroup> groups, Scheduler scheduler) {
         this.state = state;
         this.groups = groups;
         this.scheduler = scheduler;
@@ -55,13 +55,13 @@ public final class ClusterExport {
 
     /// Creates an export through a running node.
     public ClusterExport(Quorate node) {
-        this(WholeState.of(node), node::group, node.scheduler());
+        this(BackupCut.of(node), node::group, node.internal().scheduler());
     }
 
     /// The [formats][dev.quorate.api.ShardedStateMachine#backupFormats] of the cluster's machines.
     ///
     /// @throws BackupFailed if they have none
-    /// @throws WholeState.Failed if no group replies
+    /// @throws BackupCut.Failed if no group replies
     public List<String> formats() {
         List<String> known = formats;
         if (known == null) {
@@ -76,7 +76,7 @@ public final class ClusterExport {
         return known;
     }
 
-    WholeState state() {
+    BackupCut state() {
         return state;
     }
 
@@ -96,7 +96,7 @@ public final class ClusterExport {
                 return new BytesReader(reply.result()).list().stream().map(Bytes::toUtf8).toList();
             }
         }
-        throw new WholeState.Failed(
+        throw new BackupCut.Failed(
                 "no group replies, and all groups are needed: see `quorate health`, and try again");
     }
 
@@ -130,7 +130,7 @@ public final class ClusterExport {
                     owners,
                     List.copyOf(undivided),
                     SavedMetadata.of(metadata),
-                    ProgramShapes.forBackup(metadata),
+                    ProgramSchemas.forBackup(metadata),
                     /* timedLocks= */ List.of());
         }
 
@@ -173,8 +173,8 @@ public final class ClusterExport {
             return times;
         }
 
-        /// The rows of a vShard, in pieces of about this size. Reading throws [WholeState.Failed]
-        /// if its group no longer has the state.
+        /// The rows of a vShard, in pieces of about this size. Reading throws [BackupCut.Failed] if
+        /// its group no longer has the state.
         public Iterator<Bytes> pieces(VShardId vshard, int pieceBytes) {
             GroupId group = owners.get(vshard.value());
             if (isStore()) {
@@ -242,14 +242,14 @@ public final class ClusterExport {
 
     /// Makes all groups keep their present state. Writes wait for a moment.
     ///
-    /// @throws WholeState.Failed if that is not possible now
+    /// @throws BackupCut.Failed if that is not possible now
     public Cut cut() {
         var _ = formats(); // before writes wait
 
         Cut cut = new Cut();
         try {
             return state.atOneMoment(PAUSE_MAX, cut::openWithMetadata);
-        } catch (WholeState.Failed | BackupFailed failed) {
+        } catch (BackupCut.Failed | BackupFailed failed) {
             cut.close();
             throw failed;
         }
@@ -257,17 +257,17 @@ public final class ClusterExport {
 
     /// Like [#requireEmpty(List)] for the present owners.
     public void requireEmpty() {
-        requireEmpty(WholeState.owners(state.confirmed()));
+        requireEmpty(BackupCut.owners(state.confirmed()));
     }
 
     /// Checks that the groups have no keys, before a restore.
     ///
-    /// @throws WholeState.Failed if they have, or do not reply
+    /// @throws BackupCut.Failed if they have, or do not reply
     public void requireEmpty(List<GroupId> owners) {
         try (Cut cut = new Cut()) {
             long keys = cut.open(owners).keysStored();
             if (keys > 0) {
-                throw new WholeState.Failed(
+                throw new BackupCut.Failed(
                         "this cluster has %s: a backup can only be restored into a cluster without data. Found a new one, or empty this one%s"
                                 .formatted(
                                         isStore() ? keys + " keys" : "data",

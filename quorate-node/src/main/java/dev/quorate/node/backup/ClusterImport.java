@@ -5,8 +5,8 @@ import dev.quorate.backup.MetadataRestore;
 import dev.quorate.backup.PieceRows;
 import dev.quorate.backup.SavedMetadata;
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.StateRestore;
-import dev.quorate.node.WholeState;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -17,7 +17,7 @@ import java.util.List;
 /// vShards of each of the manifest's [rounds][BackupManifest#rounds], then [#end]. Repeating all of
 /// it continues an interrupted restore.
 ///
-/// Methods block, and throw [WholeState.Failed] if the cluster refuses or does not reply.
+/// Methods block, and throw [BackupCut.Failed] if the cluster refuses or does not reply.
 /// Thread-safe.
 public final class ClusterImport {
     private final StateRestore restore;
@@ -108,7 +108,7 @@ public final class ClusterImport {
             MetadataRestore metadata) {
         String refusal = manifest.refusal(BackupManifest.formatsOf(target.formats()), owners);
         if (refusal != null) {
-            throw new WholeState.Failed(refusal);
+            throw new BackupCut.Failed(refusal);
         }
         if (manifest.formats().contains(ExportRequest.ENTITIES)
                 || (!manifest.isOfStore() && target.isStore())) {
@@ -117,7 +117,7 @@ public final class ClusterImport {
         target.requireEmpty(owners);
         // the keys of the store do not depend on a catalog
         if (manifest.isOfApplication() && !metadata.fits(target.state().confirmed())) {
-            throw new WholeState.Failed(
+            throw new BackupCut.Failed(
                     "this cluster has another catalog than the backup: found a new cluster, and"
                             + " restore it before the application changes its catalog");
         }
@@ -125,7 +125,7 @@ public final class ClusterImport {
 
     private static void requireEntities(BackupManifest manifest) {
         if (!manifest.undivided().isEmpty()) {
-            throw new WholeState.Failed(
+            throw new BackupCut.Failed(
                     "the backup has a service's state as a whole, which cannot become entities:"
                             + " make it a TransactionalState, and take a new backup");
         }

@@ -1,11 +1,11 @@
 package dev.quorate.node.backup;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Scheduler;
-import dev.quorate.node.WholeState;
 import dev.quorate.read.ExportRequest;
 import dev.quorate.read.GroupQuery;
 import dev.quorate.types.Bytes;
@@ -19,11 +19,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /// Sends each [ExportRequest] to the replica that keeps the export: this node's, or the leader's if
-/// this node has none. Methods block, and throw [WholeState.Failed] if a group does not reply.
+/// this node has none. Methods block, and throw [BackupCut.Failed] if a group does not reply.
 ///
 /// @param isStore whether the machines answer these requests themselves, in place of their lanes
 record ExportCalls(
-        WholeState state,
+        BackupCut state,
         Function<GroupId, ReplicatedGroup> groups,
         Scheduler scheduler,
         BooleanSupplier isStore) {
@@ -42,7 +42,7 @@ record ExportCalls(
         ExportRequest.Page page =
                 decoded(group, send(group, request, ReadLevel.LOCAL), ExportRequest.Page::decode);
         if (!page.isKnown()) {
-            throw new WholeState.Failed(
+            throw new BackupCut.Failed(
                     group
                             + " does not have the state of that moment any more, since a node has"
                             + " restarted or another one leads it: take the backup again");
@@ -80,15 +80,15 @@ record ExportCalls(
                             when refused.code() == Outcome.Code.QUERY_FAILED ->
                             throw new BackupFailed(refused.sentence());
                     case Outcome.Rejected refused ->
-                            throw new WholeState.Failed(
+                            throw new BackupCut.Failed(
                                     group + " did not answer: " + refused.sentence());
                     case Outcome.Unknown(String sentence) ->
-                            throw new WholeState.Failed(group + " did not answer: " + sentence);
+                            throw new BackupCut.Failed(group + " did not answer: " + sentence);
                 };
         try {
             return decoder.apply(result);
         } catch (IllegalArgumentException _) {
-            throw new WholeState.Failed(
+            throw new BackupCut.Failed(
                     group + " cannot be backed up: a node runs an older build, or another program");
         }
     }

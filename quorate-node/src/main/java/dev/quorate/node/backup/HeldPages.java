@@ -2,7 +2,7 @@ package dev.quorate.node.backup;
 
 import dev.quorate.backup.RowChange;
 import dev.quorate.backup.TickMarker;
-import dev.quorate.node.WholeState;
+import dev.quorate.node.BackupCut;
 import dev.quorate.read.RecordedQuery;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -79,7 +79,7 @@ final class HeldPages {
 
     /// Removes and returns the changes in a range of time, in its order.
     ///
-    /// @throws WholeState.Failed if a replica does not return a page; nothing is removed then
+    /// @throws BackupCut.Failed if a replica does not return a page; nothing is removed then
     List<RowChange> take(long afterMicros, long untilMicros) {
         List<HeldPage> pages = all().filter(page -> page.firstMicros() <= untilMicros).toList();
         pages.forEach(page -> load(page, afterMicros));
@@ -118,7 +118,7 @@ final class HeldPages {
                     groups.recorded(Map.of(page.group, query), self).get(page.group);
             if (reply == null || !cursor.isRepeated(query, reply)) {
                 cursor.reset();
-                throw new WholeState.Failed(
+                throw new BackupCut.Failed(
                         query.replica() + " does not return the changes of " + page.group);
             }
             RowChange.list(reply.rows()).stream()

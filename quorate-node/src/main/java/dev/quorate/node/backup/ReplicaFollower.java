@@ -8,7 +8,7 @@ import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.ClusterSettings;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataView;
-import dev.quorate.node.WholeState;
+import dev.quorate.node.BackupCut;
 import dev.quorate.query.Round;
 import dev.quorate.read.RecordedQuery;
 import dev.quorate.types.GroupId;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /// any node can continue where another has stopped.
 public final class ReplicaFollower implements ChangeSource {
     private final ArchiveClient groups;
-    private final WholeState state;
+    private final BackupCut state;
     private final NodeId self;
     private final Bounds bounds;
     private final String lineage;
@@ -158,7 +158,7 @@ public final class ReplicaFollower implements ChangeSource {
     /// The next few changes of the last round's last moment, if it has an overflow; none after the
     /// last.
     ///
-    /// @throws WholeState.Failed if a replica does not reply; this follower is unusable then
+    /// @throws BackupCut.Failed if a replica does not reply; this follower is unusable then
     public List<RowChange> nextOverflow() {
         return held.takeSome(untilMicros);
     }
@@ -196,7 +196,7 @@ public final class ReplicaFollower implements ChangeSource {
             long afterMicros =
                     pages.getOrDefault(group, RecordedQuery.Page.NONE).completeAfterMicros();
             if (afterMicros == Long.MAX_VALUE || !ticked.containsKey(group)) {
-                throw new WholeState.Failed(group + " does not record its changes yet");
+                throw new BackupCut.Failed(group + " does not record its changes yet");
             }
             firstMicros = Math.max(firstMicros, Math.max(afterMicros, ticked.get(group)));
         }

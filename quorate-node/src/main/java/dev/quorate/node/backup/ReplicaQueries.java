@@ -1,9 +1,9 @@
 package dev.quorate.node.backup;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.backup.ArchiveHeartbeat;
-import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.ReplicatedGroup;
 import dev.quorate.node.Scheduler;
@@ -47,6 +47,6 @@ public record ReplicaQueries(
                         query,
                         isOwn ? ReadLevel.LINEARIZABLE : ReadLevel.LOCAL,
                         ArchiveClient.ARCHIVE_REQUEST,
-                        isOwn ? NodeInput.Reach.HERE : NodeInput.Reach.FORWARD);
+                        isOwn ? Reach.HERE : Reach.FORWARD);
     }
 }

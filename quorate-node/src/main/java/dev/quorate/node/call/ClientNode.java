@@ -64,9 +64,9 @@ public record ClientNode(
             return isActive(service, version, /* isWrite= */ true);
         }
 
-        /// See [ServiceUpgrade#whenActive].
+        /// See [RolloutGate#whenActive].
         default <T> CompletableFuture<T> whenActive(
-                ServiceUpgrade.Need need,
+                RolloutGate.Need need,
                 Duration limit,
                 Function<Duration, CompletableFuture<T>> send,
                 Function<Outcome.Rejected, T> unsent) {

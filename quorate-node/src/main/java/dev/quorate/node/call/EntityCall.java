@@ -53,8 +53,8 @@ public record EntityCall<R extends @Nullable Object>(
     }
 
     /// What all nodes must have before the message is sent.
-    public ServiceUpgrade.Need need() {
-        return new ServiceUpgrade.Need(type.name(), request.version(), handler.isWrite());
+    public RolloutGate.Need need() {
+        return new RolloutGate.Need(type.name(), request.version(), handler.isWrite());
     }
 
     /// The reply in a result; throws the other results.

@@ -10,7 +10,7 @@ import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.entity.wire.OutboxHost;
-import dev.quorate.node.Cluster;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.transaction.SlotAccess;
@@ -115,7 +115,7 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
     /// Starts to deliver messages and to run tasks; once.
     ///
     /// @return null if this host has no outboxes
-    @Nullable OutboxHost startOutbox(Cluster cluster, ClientNode node, GroupZero zero);
+    @Nullable OutboxHost startOutbox(ServedCluster cluster, ClientNode node, GroupZero zero);
 
     /// The handlers that hang, the timers that fail, and the outboxes.
     HandlerReport report();

@@ -1,10 +1,10 @@
 package dev.quorate.node.call;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.GivingUp;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.Watch;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
@@ -20,9 +20,9 @@ public record PositionedRead(Bytes result, Watch.Position position) {
     /// @return fails with a [dev.quorate.node.RejectedException] or an
     ///   [dev.quorate.node.UnknownException]
     public static CompletableFuture<PositionedRead> of(
-            Cluster cluster,
+            ServedCluster cluster,
             ClientNode.Versions versions,
-            ServiceUpgrade.Need need,
+            RolloutGate.Need need,
             VShardId vshard,
             Bytes query,
             ReadLevel level,
@@ -40,7 +40,7 @@ public record PositionedRead(Bytes result, Watch.Position position) {
     }
 
     private static void send(
-            Cluster cluster,
+            ServedCluster cluster,
             VShardId vshard,
             long untilNanos,
             Function<Duration, CompletableFuture<Outcome>> ask,

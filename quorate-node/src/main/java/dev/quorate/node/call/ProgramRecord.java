@@ -42,7 +42,7 @@ public record ProgramRecord(
     public static final ProgramRecord NONE =
             new ProgramRecord(new TreeMap<>(), new TreeMap<>(), new TreeSet<>());
 
-    private static final RegistryKey KEY = new RegistryKey(ProgramShapes.KIND, "rollout", "");
+    private static final RegistryKey KEY = new RegistryKey(ProgramSchemas.KIND, "rollout", "");
 
     /// A backfill, or the retirement of a field.
     ///

@@ -3,8 +3,8 @@ package dev.quorate.node.call;
 import dev.quorate.api.Outcome;
 import dev.quorate.coordination.CallResult;
 import dev.quorate.coordination.CoordinationCall;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.Quorate;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.memory.BudgetGate;
 import dev.quorate.node.runtime.MetadataPort;
 import dev.quorate.session.SessionKey;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param procedures those that are registered now, by name
 /// @param owner what a registered query gets
 public record RemoteParts(
-        Cluster cluster,
+        ServedCluster cluster,
         ClientNode node,
         Attempts attempts,
         @Nullable BudgetGate budget,

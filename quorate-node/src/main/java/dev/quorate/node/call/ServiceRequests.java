@@ -2,7 +2,7 @@ package dev.quorate.node.call;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.node.Cluster;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.memory.BudgetGate;
 import dev.quorate.service.Codec;
 import dev.quorate.service.DataVersion;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// @param budget null on a node that keeps none
 public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable Object>(
         Service<C, Q, A> service,
-        Cluster cluster,
+        ServedCluster cluster,
         ClientNode.Versions versions,
         @Nullable BudgetGate budget) {
     /// The vShard of a key.
@@ -74,7 +74,7 @@ public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable
         int version = service.commands().versionOf(command);
         Bytes entry = encode(key, command, version);
         return versions.whenActive(
-                new ServiceUpgrade.Need(service.name(), version, /* isWrite= */ true),
+                new RolloutGate.Need(service.name(), version, /* isWrite= */ true),
                 limit,
                 time ->
                         budget == null
@@ -126,7 +126,7 @@ public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable
         return PositionedRead.of(
                 cluster,
                 versions,
-                new ServiceUpgrade.Need(service.name(), version, /* isWrite= */ false),
+                new RolloutGate.Need(service.name(), version, /* isWrite= */ false),
                 vshardOf(key),
                 payload,
                 level,

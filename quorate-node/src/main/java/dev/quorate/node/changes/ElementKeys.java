@@ -3,8 +3,8 @@ package dev.quorate.node.changes;
 import dev.quorate.changes.FeedChange;
 import dev.quorate.entity.EntityFormats;
 import dev.quorate.metadata.MetadataView;
-import dev.quorate.node.call.ProgramShapes;
-import dev.quorate.node.json.Shape;
+import dev.quorate.node.call.ProgramSchemas;
+import dev.quorate.node.json.Schema;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -15,13 +15,13 @@ import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Adds the keys of entities' elements as JSON. It reads their types from the shapes in group 0, so
-/// the node needs no classes. One thread owns it.
+/// Adds the keys of entities' elements as JSON. It reads their types from the schemas in group 0,
+/// so the node needs no classes. One thread owns it.
 final class ElementKeys {
     private static final JsonMapper JSON = JsonMapper.shared();
 
     private final MetadataView view;
-    private final Map<String, Optional<Shape>> types = new HashMap<>();
+    private final Map<String, Optional<Schema>> types = new HashMap<>();
 
     ElementKeys(MetadataView view) {
         this.view = view;
@@ -31,14 +31,14 @@ final class ElementKeys {
         if (change.entity().isEmpty() || change.parts().isEmpty()) {
             return change;
         }
-        Optional<Shape> type =
+        Optional<Schema> type =
                 types.computeIfAbsent(
                         change.entity(),
-                        name -> Optional.ofNullable(ProgramShapes.stored(view, name)));
+                        name -> Optional.ofNullable(ProgramSchemas.stored(view, name)));
         List<FeedChange.Part> parts =
                 change.parts().stream()
                         .map(part ->
-                                type.map(shape -> shape.parts().get("collection " + part.name()))
+                                type.map(schema -> schema.parts().get("collection " + part.name()))
                                         .map(collection -> collection.parts().get("key"))
                                         .map(key -> addTo(part, key))
                                         .orElse(part))
@@ -53,7 +53,7 @@ final class ElementKeys {
                 parts);
     }
 
-    private static FeedChange.Part addTo(FeedChange.Part part, Shape key) {
+    private static FeedChange.Part addTo(FeedChange.Part part, Schema key) {
         return new FeedChange.Part(
                 part.name(),
                 part.id(),
@@ -61,7 +61,7 @@ final class ElementKeys {
                 part.elements().stream().map(element -> addTo(element, key)).toList());
     }
 
-    private static FeedChange.Element addTo(FeedChange.Element element, Shape key) {
+    private static FeedChange.Element addTo(FeedChange.Element element, Schema key) {
         StringWriter text = new StringWriter();
         ByteBuffer in = ByteBuffer.wrap(element.name().toByteArray());
         try (JsonGenerator out = JSON.createGenerator(text)) {
@@ -72,7 +72,7 @@ final class ElementKeys {
         return in.hasRemaining() ? element : element.withKey(text.toString());
     }
 
-    private static void write(Shape key, ByteBuffer in, JsonGenerator out) {
+    private static void write(Schema key, ByteBuffer in, JsonGenerator out) {
         if (!key.parts().isEmpty()) {
             writeRecord(key, in, out);
             return;
@@ -86,7 +86,7 @@ final class ElementKeys {
     }
 
     /// A record has a part for each position, and one for each name whose kind is that position.
-    private static void writeRecord(Shape key, ByteBuffer in, JsonGenerator out) {
+    private static void writeRecord(Schema key, ByteBuffer in, JsonGenerator out) {
         out.writeStartObject();
         for (int number = 1; key.parts().containsKey("component " + number); number++) {
             String position = "component " + number;

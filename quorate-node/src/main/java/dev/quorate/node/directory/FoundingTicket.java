@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The one-time permission to found one cluster as one of its founders (rule R22). The first start
-/// replaces it by the [ClusterCatalog].
+/// replaces it by the [MembershipFile].
 ///
 /// @param spkiPin SHA-256 of the key that may use the ticket; empty for a cluster without links
 /// @param metadataMembers the replicas of group 0

@@ -53,7 +53,7 @@ public final class NodeDirectory {
     /// @param lost those among `gone` that are in quarantine
     /// @param hosted the list of hosted replicas, as saved
     public record Begun(
-            ClusterCatalog catalog,
+            MembershipFile catalog,
             List<StoredReplica> replicas,
             List<ReplicaId> gone,
             List<LostReplica> lost,
@@ -139,7 +139,7 @@ public final class NodeDirectory {
         StartDecision own;
         try {
             if (Files.exists(catalog())) {
-                own = new Restart(ClusterCatalog.load(catalog()));
+                own = new Restart(MembershipFile.load(catalog()));
             } else if (Files.exists(ticket())) {
                 own = new Found(FoundingTicket.load(ticket()));
             } else {
@@ -251,7 +251,7 @@ public final class NodeDirectory {
             return joins();
         }
         if (Files.exists(catalog())) {
-            ClusterCatalog catalog = ClusterCatalog.load(catalog());
+            MembershipFile catalog = MembershipFile.load(catalog());
             if (ticketed) {
                 requireSame(catalog, FoundingTicket.load(ticket()));
             }
@@ -289,7 +289,7 @@ public final class NodeDirectory {
                             + ": run `quorate join` again, or cancel it with"
                             + " `quorate join --cancel`");
         }
-        ClusterCatalog catalog = ClusterCatalog.load(catalog());
+        MembershipFile catalog = MembershipFile.load(catalog());
         if (!catalog.cluster().equals(mark.cluster())) {
             throw new StartRefused(
                     joining()
@@ -353,8 +353,8 @@ public final class NodeDirectory {
         Bytes bound =
                 switch (decision) {
                     case Found(FoundingTicket ticket) -> ticket.spkiPin();
-                    case Restart(ClusterCatalog catalog) -> pin(catalog);
-                    case StartDecision.Join(ClusterCatalog catalog) -> pin(catalog);
+                    case Restart(MembershipFile catalog) -> pin(catalog);
+                    case StartDecision.Join(MembershipFile catalog) -> pin(catalog);
                 };
         if (!bound.isEmpty() && spkiSha256.isEmpty()) {
             throw new StartRefused(
@@ -405,8 +405,8 @@ public final class NodeDirectory {
                 DurableFiles.delete(forming());
             }
             return switch (decision) {
-                case Restart(ClusterCatalog catalog) -> restart(catalog, journal);
-                case StartDecision.Join(ClusterCatalog catalog) -> join(catalog, journal);
+                case Restart(MembershipFile catalog) -> restart(catalog, journal);
+                case StartDecision.Join(MembershipFile catalog) -> join(catalog, journal);
                 case Found(FoundingTicket ticket) -> found(ticket, journal);
             };
         } catch (IOException failure) {
@@ -418,7 +418,7 @@ public final class NodeDirectory {
     ///
     /// @param end end of the journal as the previous start left it
     /// @return the starts to announce to peers
-    public Lineage beginLife(ClusterCatalog catalog, JournalPosition end) {
+    public Lineage beginLife(MembershipFile catalog, JournalPosition end) {
         try {
             long nonce = new SecureRandom().nextLong();
             BootLog log = BootLog.begin(lives(), catalog.bootEpoch(), nonce, end);
@@ -429,7 +429,7 @@ public final class NodeDirectory {
         }
     }
 
-    private Begun restart(ClusterCatalog catalog, Journal journal) throws IOException {
+    private Begun restart(MembershipFile catalog, Journal journal) throws IOException {
         HostedReplicas hosted = hosted(catalog);
         journal.quarantineMissing(hosted.known());
         List<StoredReplica> stored = journal.recovered();
@@ -454,23 +454,23 @@ public final class NodeDirectory {
 
     /// Records the start of a joining node. It may have no replica yet; replicas that it had and
     /// lost are put in quarantine.
-    private Begun join(ClusterCatalog catalog, Journal journal) throws IOException {
+    private Begun join(MembershipFile catalog, Journal journal) throws IOException {
         HostedReplicas hosted = hosted(catalog);
         journal.quarantineMissing(hosted.known());
         return next(catalog, journal, hosted, Way.JOINS);
     }
 
-    private Begun next(ClusterCatalog catalog, Journal journal, HostedReplicas hosted, Way way)
+    private Begun next(MembershipFile catalog, Journal journal, HostedReplicas hosted, Way way)
             throws IOException {
         List<StoredReplica> stored = journal.recovered();
         hosted.settle(stored);
         hosted.save();
-        ClusterCatalog next = catalog.nextBoot();
+        MembershipFile next = catalog.nextBoot();
         next.save(catalog());
         return new Begun(next, stored, gone(journal), lost(journal), hosted, way);
     }
 
-    private HostedReplicas hosted(ClusterCatalog catalog) {
+    private HostedReplicas hosted(MembershipFile catalog) {
         return HostedReplicas.open(replicas(), catalog.cluster(), catalog.self());
     }
 
@@ -503,8 +503,8 @@ public final class NodeDirectory {
                             + catalog()
                             + " is missing: a founding ticket requires an empty journal");
         }
-        ClusterCatalog catalog =
-                new ClusterCatalog(
+        MembershipFile catalog =
+                new MembershipFile(
                         ticket.cluster(), ticket.self(), 1, ticket.peers(), ticket.founding());
         Files.deleteIfExists(replicas()); // left by an interrupted founding
         HostedReplicas hosted = hosted(catalog);
@@ -525,7 +525,7 @@ public final class NodeDirectory {
         throw new StartRefused(ticket() + " names no replica of group 0 for " + ticket.self());
     }
 
-    private void requireSame(ClusterCatalog catalog, FoundingTicket ticket) {
+    private void requireSame(MembershipFile catalog, FoundingTicket ticket) {
         if (!catalog.cluster().equals(ticket.cluster()) || !catalog.self().equals(ticket.self())) {
             throw new StartRefused(
                     ticket()
@@ -553,7 +553,7 @@ public final class NodeDirectory {
                         + " not vote again under the same identity (rule R7)");
     }
 
-    private static Bytes pin(ClusterCatalog catalog) {
+    private static Bytes pin(MembershipFile catalog) {
         for (KnownPeer peer : catalog.peers()) {
             if (peer.id().equals(catalog.self())) {
                 return peer.spkiPin();

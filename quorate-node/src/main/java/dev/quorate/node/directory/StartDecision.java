@@ -12,7 +12,7 @@ public sealed interface StartDecision {
     NodeId self();
 
     /// Restarts with existing data.
-    record Restart(ClusterCatalog catalog) implements StartDecision {
+    record Restart(MembershipFile catalog) implements StartDecision {
         @Override
         public ClusterId cluster() {
             return catalog.cluster();
@@ -25,7 +25,7 @@ public sealed interface StartDecision {
     }
 
     /// Starts for the first time in an existing cluster.
-    record Join(ClusterCatalog catalog) implements StartDecision {
+    record Join(MembershipFile catalog) implements StartDecision {
         @Override
         public ClusterId cluster() {
             return catalog.cluster();

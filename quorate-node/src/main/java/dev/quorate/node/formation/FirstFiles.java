@@ -7,10 +7,10 @@ import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.NodeInfo;
-import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.FoundingTicket;
 import dev.quorate.node.directory.JoinMark;
 import dev.quorate.node.directory.KnownPeer;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.OriginMark;
 import dev.quorate.node.directory.StartRefused;
@@ -116,7 +116,7 @@ final class FirstFiles {
         peers.put(issued.node(), new KnownPeer(issued.node(), identity.spkiSha256(), name));
         identity.save(directory.root());
         new JoinMark(admission.cluster(), Bytes.EMPTY).save(directory.joining());
-        new ClusterCatalog(
+        new MembershipFile(
                         admission.cluster(),
                         issued.node(),
                         1,

@@ -9,7 +9,7 @@ import dev.quorate.enrolment.MemberNotice;
 import dev.quorate.node.address.Addresses;
 import dev.quorate.node.config.FormationSettings;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.directory.ClusterCatalog;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.transport.CertificateRequest;
@@ -270,7 +270,7 @@ public final class FirstStart {
                         "",
                         addresses,
                         new TreeMap<>(settings.labels()),
-                        ClusterCatalog.SUPPORTED);
+                        MembershipFile.SUPPORTED);
         return new Inquiry(claim, request.der(), settings.founders(), settings.cluster());
     }
 }

@@ -4,11 +4,11 @@ import dev.quorate.entity.wire.HandlerReport;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.Upgrade;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Json;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.Scheduler;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.query.BuiltInQueries;
 import dev.quorate.node.runtime.RefusedShards;
 import dev.quorate.query.Budget;
@@ -43,7 +43,7 @@ public final class HealthMonitor {
     /// The probe is open to all, so callers share a round of requests; but only a very recent one.
     private static final Duration STOP_AGE_MAX = Duration.ofMillis(200);
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final Scheduler scheduler;
     private final Supplier<NodeSample> samples;
     private final RefusedShards refused;
@@ -92,7 +92,7 @@ public final class HealthMonitor {
     ///
     /// @param failures the recent ones of the application's code
     public HealthMonitor(
-            Cluster cluster,
+            ServedCluster cluster,
             Supplier<NodeSample> samples,
             RefusedShards refused,
             Supplier<List<String>> failures) {
@@ -155,7 +155,7 @@ public final class HealthMonitor {
         hadCause = !cause.isEmpty();
     }
 
-    /// See [Cluster#whyClientsLeave].
+    /// See [ServedCluster#whyClientsLeave].
     public String whyClientsLeave() {
         return whyClientsLeave;
     }

@@ -13,7 +13,7 @@ import dev.quorate.metadata.CaCertificate;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.transport.CertificateRequest;
 import dev.quorate.transport.ClusterCa;
 import dev.quorate.transport.EnrolmentReply;
@@ -283,7 +283,7 @@ final class CertificateIssuer implements Registrar {
                 announced.client(),
                 announced.addresses(),
                 announced.labels(),
-                new WireRange(announced.wireMin(), announced.wireMax()));
+                new VersionRange(announced.wireMin(), announced.wireMax()));
     }
 
     private static Refusal refusal(Refuse refuse) {

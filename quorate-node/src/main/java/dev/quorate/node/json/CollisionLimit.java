@@ -1,6 +1,5 @@
 package dev.quorate.node.json;
 
-import dev.quorate.entity.EntityLimits;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.Collection;
@@ -97,10 +96,10 @@ final class CollisionLimit extends DelegatingDeserializer {
     }
 
     private static void count(@Nullable Object key, Map<Integer, Integer> counts) {
-        if (counts.merge(Objects.hashCode(key), 1, Integer::sum) > EntityLimits.EQUAL_HASH_CODES) {
+        if (counts.merge(Objects.hashCode(key), 1, Integer::sum) > InputLimits.EQUAL_HASH_CODES) {
             throw new IllegalArgumentException(
                     "over "
-                            + EntityLimits.EQUAL_HASH_CODES
+                            + InputLimits.EQUAL_HASH_CODES
                             + " keys of a set or map have the same hash code: use a list, or"
                             + " improve their hashCode");
         }

@@ -1,6 +1,5 @@
 package dev.quorate.node.json;
 
-import dev.quorate.entity.EntityLimits;
 import dev.quorate.types.PrintableText;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -10,7 +9,7 @@ import java.util.regex.Pattern;
 /// Decides whether the text of a JSON scalar fits a Java type without change, and whether
 /// arithmetic on it is cheap: adding 1 to `1e99999999` needs a hundred million digits.
 final class InputScalars {
-    static final int DIGITS_MAX = EntityLimits.NUMBER_DIGITS;
+    static final int DIGITS_MAX = InputLimits.NUMBER_DIGITS;
 
     /// With room for a sign, a point and an exponent.
     private static final int LENGTH_MAX = DIGITS_MAX + 16;

@@ -1,8 +1,8 @@
 package dev.quorate.node.memory;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.ServiceAlerts;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.Scheduler;

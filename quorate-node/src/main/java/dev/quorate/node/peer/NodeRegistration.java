@@ -10,7 +10,7 @@ import dev.quorate.metadata.Upgrade;
 import dev.quorate.node.address.Addresses;
 import dev.quorate.node.config.AnnouncedAddress;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.directory.ClusterCatalog;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.identity.GroupZero;
 import dev.quorate.node.runtime.LaneQueue;
 import dev.quorate.node.supervision.SupervisedThread;
@@ -163,7 +163,7 @@ public final class NodeRegistration {
                 announced(AnnouncedAddress.redis(config.doors()), recorded.clientAddress()),
                 others,
                 recorded.labels(),
-                ClusterCatalog.SUPPORTED,
+                MembershipFile.SUPPORTED,
                 bootEpoch,
                 UnknownFields.NONE);
     }

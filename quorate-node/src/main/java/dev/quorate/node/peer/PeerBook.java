@@ -4,8 +4,8 @@ import dev.quorate.metadata.Identities;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.node.address.Addresses;
-import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.KnownPeer;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StagedKeys;
 import dev.quorate.node.identity.GroupZero;
@@ -48,7 +48,7 @@ public final class PeerBook implements Pins {
     private final LaneQueue<MetadataView> news = new LaneQueue<>();
     private final SupervisedThread thread;
     private MetadataView queued = MetadataView.EMPTY;
-    private ClusterCatalog catalog;
+    private MembershipFile catalog;
     private @Nullable Links links;
     private List<KnownPeer> replayedPeers = List.of();
     private boolean unsaved;
@@ -65,7 +65,7 @@ public final class PeerBook implements Pins {
     private record Hint(long bootEpoch, String address) {}
 
     /// @param groupZero shows whether a view is up to date
-    public PeerBook(ClusterCatalog catalog, NodeDirectory directory, GroupZero groupZero) {
+    public PeerBook(MembershipFile catalog, NodeDirectory directory, GroupZero groupZero) {
         this.groupZero = groupZero;
         this.self = catalog.self();
         this.catalog = catalog;

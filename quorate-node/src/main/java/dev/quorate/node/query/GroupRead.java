@@ -3,8 +3,8 @@ package dev.quorate.node.query;
 import dev.quorate.api.DelayedView;
 import dev.quorate.api.GoneBack;
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput;
 import dev.quorate.gather.QueryRequest;
 import dev.quorate.gather.SharedView;
 import dev.quorate.gather.ViewBorrower;
@@ -48,7 +48,7 @@ final class GroupRead implements ViewBorrower {
         this.part = part;
         this.snapshot = snapshot;
         this.operation = operation;
-        onRevoke = () -> task.host.onLane(() -> task.fail(SharedView.revoked().outcome()));
+        onRevoke = () -> task.host.onLane(() -> task.fail(revoked().outcome()));
     }
 
     /// Reads the group, and passes the outcome to `then` on the lane.
@@ -67,7 +67,7 @@ final class GroupRead implements ViewBorrower {
                         new ViewRequest.Lend(ticket),
                         level,
                         Duration.ofNanos(waitNanos),
-                        NodeInput.Reach.HERE);
+                        Reach.HERE);
         var _ = asked.thenAccept(outcome -> host.onLane(() -> answered(level, outcome, then)));
     }
 
@@ -124,7 +124,7 @@ final class GroupRead implements ViewBorrower {
         } catch (Throwable failure) {
             Outcome.Rejected cause =
                     failure instanceof GoneBack
-                            ? SharedView.revoked().outcome()
+                            ? revoked().outcome()
                             : task.host.outcomeOf(failure);
             result =
                     () -> {
@@ -143,6 +143,18 @@ final class GroupRead implements ViewBorrower {
 
     synchronized @Nullable SharedView view() {
         return view;
+    }
+
+    /// The failure of a query whose view was revoked.
+    static QueryFailure revoked() {
+        return QueryFailure.lost("a replica that the query reads was closed or removed");
+    }
+
+    /// Begins to read a view.
+    static void enter(SharedView view) {
+        if (!view.enter()) {
+            throw revoked();
+        }
     }
 
     /// Runs an action on the lane when the view is readable.
@@ -171,7 +183,7 @@ final class GroupRead implements ViewBorrower {
             result.run();
             return;
         }
-        lent.enter();
+        enter(lent);
         try {
             bound.run(lent.view(), mask(), budget).run();
         } finally {

@@ -1,8 +1,8 @@
 package dev.quorate.node.query;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput;
 import dev.quorate.gather.CutValidation;
 import dev.quorate.gather.CutValidation.NextStep;
 import dev.quorate.gather.QueryReply;
@@ -126,6 +126,6 @@ public final class ValidatedOpen {
                 new ViewRequest.LastChange(part.vshards(), query.options.tables),
                 ReadLevel.LINEARIZABLE,
                 Duration.ofNanos(Math.clamp(leftNanos / 2, 1, CONFIRM_NANOS_MAX)),
-                NodeInput.Reach.FORWARD);
+                Reach.FORWARD);
     }
 }

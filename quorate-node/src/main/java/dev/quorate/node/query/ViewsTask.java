@@ -207,7 +207,7 @@ final class ViewsTask extends QueryTask {
         try {
             for (GroupRead one : kept) {
                 SharedView view = Objects.requireNonNull(one.view());
-                view.enter();
+                GroupRead.enter(view);
                 entered.add(view);
             }
             return work.get();

@@ -4,8 +4,8 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.lane.SnapshotExchange;
 import dev.quorate.lane.StateStore;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.directory.ClusterCatalog;
 import dev.quorate.node.directory.KnownPeer;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.recovery.RecoveryRefused;
 import dev.quorate.storage.FileDisk;
@@ -25,7 +25,7 @@ final class SurvivingNode {
 
     private final QuorateConfig config;
     private final NodeDirectory directory;
-    private final ClusterCatalog catalog;
+    private final MembershipFile catalog;
     private final JournalReader journal;
 
     /// @throws dev.quorate.node.directory.StartRefused if its identity cannot be read
@@ -40,7 +40,7 @@ final class SurvivingNode {
                             + " was removed from the cluster, and cannot start again: leave its"
                             + " directory out");
         }
-        catalog = ClusterCatalog.load(directory.catalog());
+        catalog = MembershipFile.load(directory.catalog());
         if (FileDisk.isInUse(directory.journal())) {
             throw new RecoveryRefused("The node in " + root + " is running: stop it first");
         }
@@ -56,7 +56,7 @@ final class SurvivingNode {
         return directory;
     }
 
-    ClusterCatalog catalog() {
+    MembershipFile catalog() {
         return catalog;
     }
 

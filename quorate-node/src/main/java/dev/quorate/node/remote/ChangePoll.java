@@ -2,7 +2,7 @@ package dev.quorate.node.remote;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.boundary.UserCode;
-import dev.quorate.node.Cluster;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.Watch;
 import dev.quorate.node.call.ServiceRequests;
 import dev.quorate.service.WatchCursor;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// One long poll of a client's watch: steps a [WatchCursor] until it has changes, or the time is
 /// over. The client keeps the position, so the next poll may go to another node. Thread-safe.
 final class ChangePoll {
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final RemoteTarget target;
     private final String key;
     private final VShardId vshard;
@@ -33,7 +33,7 @@ final class ChangePoll {
     private volatile CompletableFuture<?> inFlight = result;
 
     ChangePoll(
-            Cluster cluster,
+            ServedCluster cluster,
             RemoteTarget target,
             String key,
             Watch.Position after,

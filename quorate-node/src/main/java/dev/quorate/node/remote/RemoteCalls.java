@@ -1,6 +1,6 @@
 package dev.quorate.node.remote;
 
-import dev.quorate.node.Cluster;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.call.RemoteParts;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ public record RemoteCalls(
     /// Creates the calls of a node; all ports of a listener share them.
     ///
     /// @return null if the cluster is no node
-    public static @Nullable RemoteCalls of(Cluster cluster) {
+    public static @Nullable RemoteCalls of(ServedCluster cluster) {
         RemoteParts parts = cluster.remoteParts();
         return parts == null
                 ? null

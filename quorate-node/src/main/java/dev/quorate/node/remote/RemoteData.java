@@ -1,14 +1,14 @@
 package dev.quorate.node.remote;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.boundary.UserCode;
-import dev.quorate.core.NodeInput;
+import dev.quorate.entity.EntityChecks;
 import dev.quorate.entity.EntityException;
-import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.wire.EntityRequest;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.GivingUp;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.Session;
 import dev.quorate.node.Shards;
 import dev.quorate.node.Watch;
@@ -17,8 +17,8 @@ import dev.quorate.node.call.EntityCall;
 import dev.quorate.node.call.Outcomes;
 import dev.quorate.node.call.PositionedRead;
 import dev.quorate.node.call.RemoteParts;
+import dev.quorate.node.call.RolloutGate;
 import dev.quorate.node.call.ServiceRequests;
-import dev.quorate.node.call.ServiceUpgrade;
 import dev.quorate.node.memory.BudgetGate;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceHost;
@@ -49,7 +49,7 @@ public final class RemoteData {
     /// Access rules use these as the first part of other keys (rule C5).
     private static final List<String> RESERVED = List.of("call", "lock", "sequence");
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final ClientNode node;
     private final RemoteParts.Attempts attempts;
     private final @Nullable BudgetGate budget;
@@ -141,7 +141,7 @@ public final class RemoteData {
                                         new VShardId(keys.getFirst().vShard()),
                                         entry,
                                         Shards.DEFAULT_DEADLINE,
-                                        NodeInput.Reach.FORWARD)
+                                        Reach.FORWARD)
                                 .thenAccept(outcome -> {
                                     var _ = Outcomes.applied(outcome);
                                     shares.free(last.sender(), keys);
@@ -208,7 +208,7 @@ public final class RemoteData {
     public CompletableFuture<Changes> changes(
             String type, String key, Watch.@Nullable Position after, Duration limit) {
         return guarded(() -> {
-            EntityLimits.requireKey(key, "the key");
+            EntityChecks.requireKey(key, "the key");
             RemoteTarget target = targetOf(type);
             return after == null
                     ? locate(target, type, key, limit)
@@ -223,7 +223,7 @@ public final class RemoteData {
         return PositionedRead.of(
                         cluster,
                         node.versions(),
-                        new ServiceUpgrade.Need(type, 1, /* isWrite= */ false),
+                        new RolloutGate.Need(type, 1, /* isWrite= */ false),
                         vshard,
                         target.changesQuery(
                                 key, new WatchRequest(epoch, 0, epoch, /* waits= */ false)),

@@ -15,8 +15,8 @@ import dev.quorate.entity.wire.EntityResult;
 import dev.quorate.entity.wire.EventContent;
 import dev.quorate.message.Message;
 import dev.quorate.message.Write;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.GivingUp;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.Transaction;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.call.EntityCall;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The messages of clients to one entity type.
 final class RemoteEntity implements RemoteTarget {
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final ClientNode node;
     private final Entity<?> entity;
     private final Map<String, Declared> writes = new TreeMap<>();
@@ -55,7 +55,7 @@ final class RemoteEntity implements RemoteTarget {
         Message<?> decode(RemoteMessage message);
     }
 
-    RemoteEntity(Cluster cluster, ClientNode node, EntityType type) {
+    RemoteEntity(ServedCluster cluster, ClientNode node, EntityType type) {
         // replies stay JSON, so no code of the application runs on the reactor
         this.cluster = cluster.completingOn(Runnable::run);
         this.node = node;

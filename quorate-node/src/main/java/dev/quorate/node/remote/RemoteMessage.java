@@ -1,5 +1,6 @@
 package dev.quorate.node.remote;
 
+import dev.quorate.entity.EntityChecks;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.node.json.ClientJson;
@@ -18,7 +19,7 @@ public record RemoteMessage(String type, String key, String name, Bytes json, bo
     ///
     /// @throws RemoteError if it is none
     static <T extends @Nullable Object> T decode(ClientJson<T> format, String name, Bytes json) {
-        EntityLimits.require(json, EntityLimits.VALUE_BYTES, "the message");
+        EntityChecks.require(json, EntityLimits.VALUE_BYTES, "the message");
         try {
             return format.decode(name, json);
         } catch (IllegalArgumentException malformed) {

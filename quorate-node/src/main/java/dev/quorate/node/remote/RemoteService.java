@@ -2,8 +2,8 @@ package dev.quorate.node.remote;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.entity.EntityChecks;
 import dev.quorate.entity.EntityFormats;
-import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.wire.EntityRequest;
 import dev.quorate.node.GivingUp;
 import dev.quorate.node.Transaction;
@@ -59,7 +59,7 @@ final class RemoteService<C, Q extends @Nullable Object, A extends @Nullable Obj
     }
 
     private <T extends @Nullable Object> T decode(ClientJson<T> format, RemoteMessage message) {
-        EntityLimits.requireKey(message.key(), "the key");
+        EntityChecks.requireKey(message.key(), "the key");
         if (!format.names().contains(message.name())) {
             throw message.unknownTo(service, format.names());
         }

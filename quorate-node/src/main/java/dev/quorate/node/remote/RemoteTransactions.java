@@ -2,6 +2,7 @@ package dev.quorate.node.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quorate.entity.EntityChecks;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.StoredType;
@@ -49,7 +50,7 @@ final class RemoteTransactions {
                 public Bytes encode(List<Bytes> replies) {
                     BytesWriter out = new BytesWriter().i32(replies.size());
                     replies.forEach(out::bytes);
-                    return EntityLimits.require(
+                    return EntityChecks.require(
                             out.finish(), EntityLimits.VALUE_BYTES, "the reply of a transaction");
                 }
 

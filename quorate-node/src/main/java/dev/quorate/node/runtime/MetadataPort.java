@@ -2,8 +2,8 @@ package dev.quorate.node.runtime;
 
 import dev.quorate.api.CauseWords;
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.DiskAlerts;
 import dev.quorate.metadata.MetadataCodec;

@@ -11,7 +11,7 @@ import dev.quorate.core.NodeInput;
 import dev.quorate.core.TimedCore;
 import dev.quorate.core.Trace;
 import dev.quorate.metadata.MetadataView;
-import dev.quorate.node.directory.ClusterCatalog;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.snapshot.Snapshots;
 import dev.quorate.placement.ClusterLoad;
 import dev.quorate.transaction.TransactionStatus;
@@ -360,7 +360,7 @@ public final class Reactor implements RequestQueue {
             case NodeEffect.MetadataChanged(_, MetadataView after) -> {
                 parts.view().metadataChanged(after);
                 publish(after);
-                String outdated = ClusterCatalog.outdated(after.version());
+                String outdated = MembershipFile.outdated(after.version());
                 if (outdated != null) {
                     parts.failed().accept(outdated);
                 }

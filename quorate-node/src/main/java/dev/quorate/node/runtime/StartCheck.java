@@ -22,10 +22,7 @@ public interface StartCheck {
     static StartCheck load() {
         return ServiceLoader.load(StartCheck.class, StartCheck.class.getClassLoader())
                 .findFirst()
-                .orElseThrow(() ->
-                        new IllegalStateException(
-                                "The files in META-INF/services of quorate-node are"
-                                        + " missing. Keep them when you merge jars."));
+                .orElseGet(WithoutArchives::new);
     }
 
     /// Shuts the node now, and checks in the background.

@@ -1,8 +1,8 @@
 package dev.quorate.node.standby;
 
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.ClosedShards;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.archive.BackupDescription;
@@ -193,7 +193,7 @@ final class BaseCopy {
                         later.progress(),
                         state.loader()),
                 later.metadata());
-        throw new WholeState.Failed(
+        throw new BackupCut.Failed(
                 "it begins again with a later backup, because " + cause.getMessage());
     }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// The source's side of a hand-over (rules S6 and S7). Any node may repeat a stage. The archive's
 /// writer ends the stages that need a segment.
 ///
-/// Methods block, and throw [WholeState.Failed] or [BackupFailed] with the cause. Thread-safe.
+/// Methods block, and throw [BackupCut.Failed] or [BackupFailed] with the cause. Thread-safe.
 public record HandOver(StandbyHost host, ArchiveTiming timing) {
     /// Fails where [#begin] would, but changes nothing.
     public void dryRun() {

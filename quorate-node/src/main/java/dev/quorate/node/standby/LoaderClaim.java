@@ -4,10 +4,10 @@ import dev.quorate.backup.BackupManifest;
 import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.ClosedShards;
 import dev.quorate.node.ClosedStates;
 import dev.quorate.node.StateRestore;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.objects.TargetAddress;
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /// One node's right to load, under one attempt (rule S3). Each change of the state is a
 /// compare-and-set, which fails once another node or a command has changed it.
 ///
-/// Methods block, and throw [WholeState.Failed] then. One thread owns it.
+/// Methods block, and throw [BackupCut.Failed] then. One thread owns it.
 final class LoaderClaim {
     final StandbyHost host;
     final ArchiveTiming timing;
@@ -51,8 +51,8 @@ final class LoaderClaim {
         shards = host.restore().shards(state.number(), state.loader().attempt());
     }
 
-    private static WholeState.Failed lost() {
-        return new WholeState.Failed("another node or command has taken over");
+    private static BackupCut.Failed lost() {
+        return new BackupCut.Failed("another node or command has taken over");
     }
 
     StandbyState state() {
@@ -111,7 +111,7 @@ final class LoaderClaim {
     /// Fails if the node stops.
     void requireWanted() {
         if (isEnding.getAsBoolean()) {
-            throw new WholeState.Failed("the node stops");
+            throw new BackupCut.Failed("the node stops");
         }
     }
 
@@ -140,7 +140,7 @@ final class LoaderClaim {
         }
         try {
             restore.requireReadable(manifest.shapes());
-        } catch (WholeState.Failed other) {
+        } catch (BackupCut.Failed other) {
             throw new NewerSource(String.valueOf(other.getMessage()));
         }
         restore.adopt(manifest.shapes());

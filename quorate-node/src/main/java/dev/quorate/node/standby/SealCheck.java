@@ -2,9 +2,9 @@ package dev.quorate.node.standby;
 
 import dev.quorate.metadata.ArchiveSettings;
 import dev.quorate.metadata.HandOverState;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.ClosedStates;
 import dev.quorate.node.Scheduler;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.ArchivePlan;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.ArchiveTiming;
@@ -110,7 +110,7 @@ public final class SealCheck {
             while (isWaiting()) {
                 try {
                     closedStates.replace(null, HandOverState.fencing(standby));
-                } catch (WholeState.Failed later) {
+                } catch (BackupCut.Failed later) {
                     LOG.debug("The seal is not recorded yet: {}", later.getMessage());
                 }
                 scheduler.sleep(timing.round().toNanos() / 20);

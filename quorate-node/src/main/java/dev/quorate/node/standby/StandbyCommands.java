@@ -7,8 +7,8 @@ import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.EmptyStandby;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.ClosedStates;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.ArchiveSegment;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.backup.BackupFailed;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// What an operator asks of a standby. Each command records a state, on which the [StandbyDriver]s
 /// act.
 ///
-/// Methods block, and throw [WholeState.Failed] or [BackupFailed] with the cause. Thread-safe.
+/// Methods block, and throw [BackupCut.Failed] or [BackupFailed] with the cause. Thread-safe.
 public record StandbyCommands(StandbyHost host) {
     /// The loader changes the state a few times per second.
     private static final int ATTEMPTS_MAX = 20;
@@ -227,7 +227,7 @@ public record StandbyCommands(StandbyHost host) {
             }
             try {
                 return replacement.apply(state);
-            } catch (WholeState.Failed overtaken) {
+            } catch (BackupCut.Failed overtaken) {
                 if (attempts == ATTEMPTS_MAX) {
                     throw overtaken;
                 }

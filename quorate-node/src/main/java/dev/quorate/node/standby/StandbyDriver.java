@@ -5,8 +5,8 @@ import dev.quorate.metadata.ClosedState;
 import dev.quorate.metadata.EmptyStandby;
 import dev.quorate.metadata.HandOverState;
 import dev.quorate.metadata.StandbyState;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.ClosedStates;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.archive.ArchiveTiming;
 import dev.quorate.node.archive.BackupCatalog;
 import dev.quorate.node.backup.BackupFailed;
@@ -73,7 +73,7 @@ public final class StandbyDriver implements AutoCloseable {
         ClosedState state;
         try {
             state = host.state().closedStates().confirmed();
-        } catch (WholeState.Failed _) {
+        } catch (BackupCut.Failed _) {
             return; // the loop sees it later
         }
         if (state != null && isTurn(state, state instanceof HandOverState ? Long.MAX_VALUE : 0)) {
@@ -103,7 +103,7 @@ public final class StandbyDriver implements AutoCloseable {
         };
     }
 
-    /// Whether a command has claimed it, so that the running work is fenced.
+    /// Whether a newer claim has replaced this node's loader.
     private boolean isLaterThanAdopted(StandbyState state) {
         return !(adopted instanceof StandbyState last)
                 || last.number() != state.number()
@@ -130,7 +130,7 @@ public final class StandbyDriver implements AutoCloseable {
     private void advance(HandOverState state) {
         try {
             new HandOver(host, timing).advance(state);
-        } catch (WholeState.Failed later) {
+        } catch (BackupCut.Failed later) {
             LOG.debug("The hand-over does not advance: {}", later.getMessage());
         }
     }
@@ -211,7 +211,7 @@ public final class StandbyDriver implements AutoCloseable {
     private void failed(StandbyState state, Exception failure) {
         boolean stops = failure instanceof BackupFailed;
         String cause =
-                failure instanceof WholeState.Failed
+                failure instanceof BackupCut.Failed
                         ? String.valueOf(failure.getMessage())
                         : host.explain(failure, TargetAddress.of(state.source().target()));
         String sentence = ArchiveSettings.sentence(cause);
@@ -224,7 +224,7 @@ public final class StandbyDriver implements AutoCloseable {
             try {
                 states.replace(state, state.with(state.loader().reporting(sentence, stops)));
                 LOG.warn("The standby does not advance: {}", sentence);
-            } catch (WholeState.Failed _) {
+            } catch (BackupCut.Failed _) {
                 // another node has taken over, or the next attempt reports it
             }
         }

@@ -3,9 +3,9 @@ package dev.quorate.node.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.Scheduler;
-import dev.quorate.node.WholeState;
 import dev.quorate.node.objects.DirectoryStore;
 import dev.quorate.node.objects.Keyring;
 import dev.quorate.service.Services;
@@ -96,7 +96,7 @@ class BackupCompletionTest {
         InvocationHandler calls =
                 (_, method, _) ->
                         switch (method.getName()) {
-                            case "state" -> WholeState.of(node);
+                            case "state" -> BackupCut.of(node);
                             case "drafts" ->
                                     new ObjectDrafts(
                                             catalog, Scheduler.system(), ArchiveTiming.DEFAULT);

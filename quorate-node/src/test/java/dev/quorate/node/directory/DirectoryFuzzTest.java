@@ -31,8 +31,8 @@ class DirectoryFuzzTest {
     @Test
     void catalogsAreReadOrRefusedWhateverTheyHold() throws Exception {
         Path file = directory.resolve("catalog");
-        new ClusterCatalog(CLUSTER, SELF, 3, PEERS, Bytes.utf8("founding")).save(file);
-        FuzzRun.fuzz(new Checked("CATALOG", "QRCATLG1", file, () -> ClusterCatalog.load(file)));
+        new MembershipFile(CLUSTER, SELF, 3, PEERS, Bytes.utf8("founding")).save(file);
+        FuzzRun.fuzz(new Checked("CATALOG", "QRCATLG1", file, () -> MembershipFile.load(file)));
     }
 
     @Test

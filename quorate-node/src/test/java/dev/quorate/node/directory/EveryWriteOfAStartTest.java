@@ -78,7 +78,7 @@ class EveryWriteOfAStartTest {
     void aJoinIsDoneAgain() throws IOException {
         NodeDirectory before = blank("before");
         new JoinMark(CLUSTER, PIN).save(before.joining());
-        new ClusterCatalog(CLUSTER, SELF, 1, PEERS, Bytes.EMPTY).save(before.catalog());
+        new MembershipFile(CLUSTER, SELF, 1, PEERS, Bytes.EMPTY).save(before.catalog());
 
         crash(
                 before,
@@ -93,7 +93,7 @@ class EveryWriteOfAStartTest {
     void aJoinThatHasNotComeToItsCatalogIsRefusedUntilItIsFinished() throws IOException {
         NodeDirectory directory = blank("joining");
         new JoinMark(CLUSTER, PIN).save(directory.joining());
-        new ClusterCatalog(CLUSTER, SELF, 1, PEERS, Bytes.EMPTY).save(directory.catalog());
+        new MembershipFile(CLUSTER, SELF, 1, PEERS, Bytes.EMPTY).save(directory.catalog());
         byte[] whole = Files.readAllBytes(directory.catalog());
         Files.delete(directory.catalog());
 
@@ -109,7 +109,7 @@ class EveryWriteOfAStartTest {
     void aNodeThatLeavesHasLeftOrHasNot() throws IOException {
         NodeDirectory directory = blank("leaving");
         new JoinMark(CLUSTER, PIN).save(directory.joining());
-        new ClusterCatalog(CLUSTER, SELF, 1, PEERS, Bytes.EMPTY).save(directory.catalog());
+        new MembershipFile(CLUSTER, SELF, 1, PEERS, Bytes.EMPTY).save(directory.catalog());
         directory.leave(new LeftMark(CLUSTER, SELF, "it left"));
         byte[] whole = Files.readAllBytes(directory.left());
         Files.delete(directory.left());
@@ -139,7 +139,7 @@ class EveryWriteOfAStartTest {
                 whole.accept(start);
                 assertThat(start.catalog().self()).isEqualTo(SELF);
                 assertThat(found.ticket()).doesNotExist();
-                assertThat(ClusterCatalog.load(found.catalog())).isEqualTo(start.catalog());
+                assertThat(MembershipFile.load(found.catalog())).isEqualTo(start.catalog());
                 // and it is no worse than any other start
                 assertThat(begin(found).catalog().bootEpoch())
                         .isEqualTo(start.catalog().bootEpoch() + 1);

@@ -79,7 +79,7 @@ class NodeDirectoryTest {
     @Test
     void aNodeThatHasJoinedStartsWithoutAJournalUntilItHasSomethingToLose() throws IOException {
         new JoinMark(CLUSTER, PIN).save(directory.joining());
-        new ClusterCatalog(CLUSTER, SELF, 1, List.of(ME), Bytes.EMPTY).save(directory.catalog());
+        new MembershipFile(CLUSTER, SELF, 1, List.of(ME), Bytes.EMPTY).save(directory.catalog());
 
         Begun first = begin();
         assertThat(first.way()).isEqualTo(NodeDirectory.Way.JOINS);
@@ -95,10 +95,10 @@ class NodeDirectoryTest {
 
     @Test
     void aDirectoryOfAnUpgradedClusterIsRefusedByOlderBuilds() throws IOException {
-        ClusterCatalog catalog = new ClusterCatalog(CLUSTER, SELF, 1, List.of(ME), Bytes.EMPTY);
-        int newest = ClusterCatalog.SUPPORTED.max();
+        MembershipFile catalog = new MembershipFile(CLUSTER, SELF, 1, List.of(ME), Bytes.EMPTY);
+        int newest = MembershipFile.SUPPORTED.max();
         catalog.founded(List.of(ME), newest).save(directory.catalog());
-        assertThat(ClusterCatalog.load(directory.catalog()).nextBoot().clusterVersion())
+        assertThat(MembershipFile.load(directory.catalog()).nextBoot().clusterVersion())
                 .isEqualTo(newest);
 
         catalog.founded(List.of(ME), newest + 1).save(directory.catalog());
@@ -111,7 +111,7 @@ class NodeDirectoryTest {
     @Test
     void aJoinOfOneClusterIsNotStartedAsANodeOfAnother() throws IOException {
         new JoinMark(new ClusterId(3, 4), PIN).save(directory.joining());
-        new ClusterCatalog(CLUSTER, SELF, 1, List.of(ME), Bytes.EMPTY).save(directory.catalog());
+        new MembershipFile(CLUSTER, SELF, 1, List.of(ME), Bytes.EMPTY).save(directory.catalog());
 
         assertThatThrownBy(directory::decide)
                 .isInstanceOf(StartRefused.class)

@@ -22,7 +22,7 @@ import dev.quorate.metadata.SequenceEntries;
 import dev.quorate.metadata.StandbyState;
 import dev.quorate.metadata.TaskPause;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.node.health.Problem.Kind;
 import dev.quorate.node.health.Problem.Severity;
 import dev.quorate.placement.ReplicationFactor;
@@ -106,7 +106,8 @@ class ProblemRulesTest {
                                                                         .repeat(
                                                                                 NodeInfo
                                                                                         .PIN_LENGTH)))
-                                                .withWire(new WireRange(1, ClusterVersion.LATEST)))
+                                                .withWire(
+                                                        new VersionRange(1, ClusterVersion.LATEST)))
                                 .toList(),
                         2,
                         3));

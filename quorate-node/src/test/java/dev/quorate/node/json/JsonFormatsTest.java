@@ -75,26 +75,26 @@ class JsonFormatsTest {
             ZonedDateTime zoned,
             OffsetDateTime offset,
             ZoneId zone,
-            Optional<Shape> shape,
+            Optional<Schema> shape,
             OptionalLong count,
             BigDecimal amount,
             EnumSet<Way> ways,
             String text) {}
 
-    sealed interface Shape {}
+    sealed interface Schema {}
 
-    record Point(int x, int y) implements Shape {}
+    record Point(int x, int y) implements Schema {}
 
-    record Group(List<Shape> parts, Set<String> tags) implements Shape {}
+    record Group(List<Schema> parts, Set<String> tags) implements Schema {}
 
-    enum Special implements Shape {
+    enum Special implements Schema {
         EMPTY,
         ALL {}
     }
 
     @Test
     void timesOptionalsAndSealedTypesLoadBackEqual() {
-        Shape shape =
+        Schema shape =
                 new Group(
                         List.of(new Point(1, 2), Special.EMPTY, Special.ALL),
                         new LinkedHashSet<>(List.of("z", "m", "a")));
@@ -152,7 +152,7 @@ class JsonFormatsTest {
 
     record Keys(
             Map<Point, Integer> records,
-            Map<Shape, Integer> shapes,
+            Map<Schema, Integer> shapes,
             Map<Name, Integer> names,
             Map<List<Long>, Integer> lists,
             Map<Instant, Integer> times,
@@ -179,7 +179,7 @@ class JsonFormatsTest {
     record Older(
             Instant at,
             Duration lasts,
-            Optional<Shape> shape,
+            Optional<Schema> shape,
             Map<String, Long> counts,
             Set<String> tags) {}
 

@@ -10,9 +10,9 @@ import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.UnknownFields;
-import dev.quorate.metadata.WireRange;
-import dev.quorate.node.directory.ClusterCatalog;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.node.directory.KnownPeer;
+import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.identity.ReplayedGroupZero;
 import dev.quorate.types.Bytes;
@@ -37,8 +37,8 @@ class PeerBookTest {
     void aHalfReplayedViewMakesNoPeerAStranger() throws IOException {
         // given a catalog with a node that joined last
         NodeDirectory directory = new NodeDirectory(home);
-        ClusterCatalog catalog =
-                new ClusterCatalog(
+        MembershipFile catalog =
+                new MembershipFile(
                         CLUSTER,
                         SELF,
                         1,
@@ -61,7 +61,7 @@ class PeerBookTest {
 
         // then the node is known all the same, here and at the next start
         assertThat(peers.pinOf(NEWEST)).isEqualTo(pin(NEWEST));
-        assertThat(ClusterCatalog.load(directory.catalog()).peers()).hasSize(2);
+        assertThat(MembershipFile.load(directory.catalog()).peers()).hasSize(2);
 
         // and once all is applied, the view alone counts
         groupZero.confirm();
@@ -102,7 +102,7 @@ class PeerBookTest {
                 "",
                 new TreeMap<>(),
                 new TreeMap<>(),
-                new WireRange(1, 1),
+                new VersionRange(1, 1),
                 0,
                 UnknownFields.NONE);
     }

@@ -3,10 +3,10 @@ package dev.quorate.node.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.ReadLevel;
-import dev.quorate.node.Cluster;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.Registers;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.Shards;
 import dev.quorate.node.Trio;
 import java.nio.charset.StandardCharsets;
@@ -61,11 +61,12 @@ class CallbacksTest {
         CountDownLatch over = new CountDownLatch(1);
         try (Quorate node = Quorate.startSingle(directory, group -> new Registers())) {
             // given a caller whose executor blocks the reactor
-            Cluster direct =
-                    node.completingOn(callback -> {
-                        await(over);
-                        callback.run();
-                    });
+            ServedCluster direct =
+                    node.internal()
+                            .completingOn(callback -> {
+                                await(over);
+                                callback.run();
+                            });
             CompletableFuture<byte[]> blocked = direct.shards().write(KEY, WRITE);
             Trio.patiently()
                     .until(

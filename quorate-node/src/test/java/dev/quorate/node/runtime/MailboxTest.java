@@ -2,9 +2,9 @@ package dev.quorate.node.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeInput;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.peer.LinkAdapter;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;

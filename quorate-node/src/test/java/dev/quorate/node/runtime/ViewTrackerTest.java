@@ -6,7 +6,7 @@ import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataState;
 import dev.quorate.metadata.NodeInfo;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
@@ -67,7 +67,7 @@ class ViewTrackerTest {
         ViewTracker view = new ViewTracker(cluster, new NodeId(1));
         NodeInfo node =
                 NodeInfo.joining(new NodeId(1), "10.0.0.1:9000", "")
-                        .withWire(new WireRange(ClusterVersion.V1, ClusterVersion.LATEST));
+                        .withWire(new VersionRange(ClusterVersion.V1, ClusterVersion.LATEST));
         MetadataState founded =
                 MetadataState.EMPTY
                         .apply(1, 1, Founding.batch(cluster, List.of(node), 2, 1))

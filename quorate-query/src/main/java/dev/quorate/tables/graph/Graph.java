@@ -2,6 +2,7 @@ package dev.quorate.tables.graph;
 
 import dev.quorate.node.Exchange;
 import dev.quorate.node.Job;
+import dev.quorate.node.PlanOptions;
 import dev.quorate.node.Queries;
 import dev.quorate.query.Formats;
 import dev.quorate.query.QueryFunction;
@@ -198,7 +199,7 @@ public final class Graph {
         List<Object> ids = seeds.stream().map(end(0)::accept).distinct().toList();
         var round = steps(program);
         return queries.atOneMomentIfPossible()
-                .readingOnly(tables.names())
+                .with(PlanOptions.readingOnly(tables.names()))
                 .job(
                         round.name(),
                         job -> {
@@ -257,7 +258,7 @@ public final class Graph {
     /// vertices must fit in the query's memory on one node.
     public Map<Object, Object> components(Queries queries) {
         return queries.atOneMomentIfPossible()
-                .readingOnly(tables.names())
+                .with(PlanOptions.readingOnly(tables.names()))
                 .job(
                         Components.JOIN.name(),
                         job ->

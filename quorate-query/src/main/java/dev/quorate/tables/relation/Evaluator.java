@@ -3,6 +3,7 @@ package dev.quorate.tables.relation;
 import dev.quorate.api.Outcome;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Column;
+import dev.quorate.tables.ComponentValues;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.ValueType;
@@ -195,7 +196,7 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
                 ValueType.DECIMAL,
                 row ->
                         time.valueOf(row) instanceof Long millis
-                                ? Values.exactMillis(millis, row.nanosOf(time.column))
+                                ? ComponentValues.exactMillis(millis, row.nanosOf(time.column))
                                 : null);
     }
 

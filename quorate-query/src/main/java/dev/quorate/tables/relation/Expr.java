@@ -4,6 +4,7 @@ import dev.quorate.entity.EntityLimits;
 import dev.quorate.query.Formats;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.ColumnRanges;
+import dev.quorate.tables.ComponentValues;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.Table;
@@ -116,7 +117,7 @@ public final class Expr {
     /// can also be compared with a time of its component's class.
     public static Expr constant(Object value) {
         Object widened =
-                Values.ofComponent(
+                ComponentValues.ofComponent(
                         "constant",
                         Objects.requireNonNull(value, "a constant cannot be null: use isNull()"));
         if (!ValueType.of(widened).isOrdered()) {
@@ -128,7 +129,7 @@ public final class Expr {
         if (widened instanceof String text) {
             InvalidInput.requireUnicode("constant", text);
         }
-        if (widened instanceof BigDecimal number && Values.isTooLong(number)) {
+        if (widened instanceof BigDecimal number && ComponentValues.isTooLong(number)) {
             throw new InvalidInput(
                     InvalidInput.Problem.OUT_OF_RANGE,
                     "constant",
@@ -154,7 +155,8 @@ public final class Expr {
     /// A column is compared with times to the nanosecond, although it has only milliseconds.
     private Expr compare(Op next, Collection<?> others) {
         if (others.isEmpty()
-                || !others.stream().allMatch(one -> Values.droppedNanos(one).isPresent())) {
+                || !others.stream()
+                        .allMatch(one -> ComponentValues.droppedNanos(one).isPresent())) {
             return apply(next, others.toArray());
         }
         return (op == Op.COLUMN ? apply(Op.EXACT_TIME) : this)
@@ -163,8 +165,9 @@ public final class Expr {
 
     private static Expr exactTime(Object time) {
         BigDecimal millis =
-                Values.exactMillis(
-                        (Long) constant(time).value, Values.droppedNanos(time).orElseThrow());
+                ComponentValues.exactMillis(
+                        (Long) constant(time).value,
+                        ComponentValues.droppedNanos(time).orElseThrow());
         return new Expr(Op.CONSTANT, List.of(), millis, time.getClass());
     }
 
@@ -246,7 +249,7 @@ public final class Expr {
         List<Expr> plain = constants.stream().map(Expr::constant).toList();
         return compare(
                 Op.IN,
-                constants.stream().allMatch(one -> Values.droppedNanos(one).isPresent())
+                constants.stream().allMatch(one -> ComponentValues.droppedNanos(one).isPresent())
                         ? constants
                         : plain);
     }

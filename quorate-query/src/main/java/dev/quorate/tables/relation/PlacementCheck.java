@@ -1,5 +1,6 @@
 package dev.quorate.tables.relation;
 
+import dev.quorate.node.PlanOptions;
 import dev.quorate.node.Queries;
 import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;
@@ -29,7 +30,7 @@ public final class PlacementCheck {
     ///
     /// @param needed vShards that the query reads in any case; one of them is asked
     public static boolean holds(Queries queries, Table table, VShardSet needed) {
-        return queries.forPlanning()
+        return queries.with(PlanOptions.forPlanning())
                         .call(
                                 new VShardId(Relation.narrow(queries, needed).vshards().next(0)),
                                 PLACED,

@@ -2,6 +2,7 @@ package dev.quorate.tables.relation;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.node.Job;
+import dev.quorate.node.PlanOptions;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
 import dev.quorate.query.QueryFailure;
@@ -47,7 +48,9 @@ final class RelationRun {
         Queries queries =
                 Relation.narrow(
                         tables.stream().anyMatch(table -> table.source() != null)
-                                ? asked.requiring(RelationFunctions.HAS_COLUMNS, tables)
+                                ? asked.with(
+                                        PlanOptions.requiring(
+                                                RelationFunctions.HAS_COLUMNS, tables))
                                 : asked,
                         plan.all()
                                 .map(node ->
@@ -60,7 +63,7 @@ final class RelationRun {
         }
         if (plan.all().anyMatch(node -> node.inputs().size() > 1)) {
             return queries.atOneMomentIfPossible()
-                    .readingOnly(tablesOf(plan))
+                    .with(PlanOptions.readingOnly(tablesOf(plan)))
                     .streamJob(
                             "quorate.join " + String.join(", ", tablesOf(plan)),
                             job -> rowsOf(job, plan));
@@ -129,7 +132,7 @@ final class RelationRun {
                         ? group.as(PlanNode.Phase.PARTIAL, group.input())
                         : lowest;
         RelationFunctions.SmallResult gathered =
-                (isPageOfIndex(lowest) ? queries.undivided() : queries)
+                (isPageOfIndex(lowest) ? queries.with(PlanOptions.undivided()) : queries)
                         .gather(RelationFunctions.GATHER, remote);
         if (gathered.isTooLarge()) {
             return null;

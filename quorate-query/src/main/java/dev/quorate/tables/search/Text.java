@@ -1,5 +1,6 @@
 package dev.quorate.tables.search;
 
+import dev.quorate.node.PlanOptions;
 import dev.quorate.node.Queries;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
@@ -65,7 +66,7 @@ public final class Text {
         SearchRequest statistics = selection.request(count, new BytesWriter().list(terms).finish());
         List<Hit> negated =
                 SCORE.ask(
-                        queries.prefetching(TextStatistics.COUNT, statistics),
+                        queries.with(PlanOptions.prefetching(TextStatistics.COUNT, statistics)),
                         "quorate.text",
                         job -> {
                             List<Long> counts = job.gather(TextStatistics.COUNT, statistics);

@@ -48,7 +48,7 @@ final class IndexingBacklog implements NodeOperation<Bytes, Long> {
     ///
     /// @return how long they have needed, in nanoseconds
     static long await(Quorate node) {
-        Scheduler scheduler = node.scheduler();
+        Scheduler scheduler = node.internal().scheduler();
         long beganNanos = scheduler.nanos();
         Set<NodeId> busy =
                 node.view().groups().stream()

@@ -42,7 +42,7 @@ interface TablePort {
 
             @Override
             public Scheduler scheduler() {
-                return node.scheduler();
+                return node.internal().scheduler();
             }
 
             @Override

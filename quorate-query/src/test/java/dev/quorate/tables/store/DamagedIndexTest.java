@@ -307,7 +307,7 @@ class DamagedIndexTest {
             writeDamageAndCheck(node, home);
             await().atMost(LIMIT)
                     .untilAsserted(() ->
-                            assertThat(node.health().problems(Duration.ZERO).toString())
+                            assertThat(node.internal().health().problems(Duration.ZERO).toString())
                                     .contains("is damaged"));
         }
     }

@@ -3,9 +3,9 @@ package dev.quorate.tables.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeEffect;
-import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.SteppedNode;
@@ -65,7 +65,7 @@ final class SimTableNodes implements SimApplication {
                             vshard,
                             new SessionCommand(key, command).encode(),
                             LIMIT,
-                            NodeInput.Reach.FORWARD);
+                            Reach.FORWARD);
         }
 
         @Override
@@ -79,7 +79,7 @@ final class SimTableNodes implements SimApplication {
                                             SimTablesMachine.request(vshard, operation, request),
                                             ReadLevel.LINEARIZABLE,
                                             LIMIT,
-                                            NodeInput.Reach.FORWARD))
+                                            Reach.FORWARD))
                     .toList()
                     .stream()
                     .map(asked -> operation.results().decode(resultOf(scheduler.join(asked))))

@@ -3,6 +3,8 @@ package dev.quorate.sim.cluster;
 import dev.quorate.core.BatchLimits;
 import dev.quorate.core.BootHistory;
 import dev.quorate.core.BootHistory.Lineage;
+import dev.quorate.core.CheckedWrites;
+import dev.quorate.core.CoreOptions;
 import dev.quorate.core.GroupStatus;
 import dev.quorate.core.LostReplica;
 import dev.quorate.core.MetadataSnapshot;
@@ -16,6 +18,7 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.raft.Restored;
 import dev.quorate.sim.Prng;
+import dev.quorate.sim.SimApplication;
 import dev.quorate.sim.StoredMachine;
 import dev.quorate.sim.world.World;
 import dev.quorate.storage.GoneReplica;
@@ -230,29 +233,43 @@ public final class SimStorage {
                                 founding())
                         .withPlacement(world.placement)
                         .withAdmission(wiped ? Admission.UNKNOWN : Admission.MEMBER);
-        NodeCore core =
-                new NodeCore(
-                        config, random, now, opened.found(), opened.ended(), opened.lost(), kept);
-        // runs of applications are shorter
-        core.compareStatesEvery(world.checkInterval.dividedBy(world.application == null ? 1 : 3));
-        if (world.savesStates) {
-            core.compareStatesAfterRestart(bootEpoch);
-        }
-        if (config.self().value() % 2 == 0) {
-            // so that the few clients of a run are a load
-            core.limitBatches(new BatchLimits(BatchLimits.DEFAULT.waitNanos(), 3));
-        }
-        if (world.application != null) {
-            world.application.configure(core);
-        }
+        int spoken = build;
+        CheckedWrites writes = null;
         if (!ClusterVersion.isServed(build)) {
             // an old build serves its own version
-            core.checkVShards(ClusterVersion.OLDEST_SERVED, /* hasOwnRouting= */ true);
+            writes = new CheckedWrites(ClusterVersion.OLDEST_SERVED, /* hasOwnRouting= */ true);
         } else if (world.guardsWrites()) {
-            core.checkVShards(seenVersion, world.machines.hasOwnRouting());
+            writes = new CheckedWrites(seenVersion, world.machines.hasOwnRouting());
         }
-        int spoken = build;
-        core.commandVersions(command -> world.machines.versionOf(command, spoken));
+        CoreOptions usual = CoreOptions.DEFAULT;
+        CoreOptions options =
+                new CoreOptions(
+                        usual.mayGrow(),
+                        command -> world.machines.versionOf(command, spoken),
+                        writes,
+                        // runs of applications are shorter
+                        world.checkInterval.dividedBy(world.application == null ? 1 : 3),
+                        world.savesStates && bootEpoch > 1,
+                        usual.resultBytes(),
+                        // so that the few clients of a run are a load
+                        id.value() % 2 == 0
+                                ? new BatchLimits(usual.batches().waitNanos(), 3)
+                                : usual.batches(),
+                        usual.transactions());
+        SimApplication application = world.application;
+        NodeCore core =
+                new NodeCore(
+                        config,
+                        application == null ? options : application.configure(options),
+                        random,
+                        now,
+                        opened.found(),
+                        opened.ended(),
+                        opened.lost(),
+                        kept);
+        if (application != null) {
+            application.observe(core);
+        }
         return core;
     }
 

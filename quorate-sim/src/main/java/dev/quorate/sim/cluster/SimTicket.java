@@ -6,7 +6,7 @@ import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.NodeInfo;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.sim.Prng;
 import dev.quorate.sim.SimConfig;
 import dev.quorate.sim.world.World;
@@ -36,7 +36,7 @@ public record SimTicket(
     public static SimTicket of(World world) {
         SimConfig config = world.config;
         Prng random = world.random;
-        WireRange versions = new WireRange(World.OLD_BUILD, world.firstBuild);
+        VersionRange versions = new VersionRange(World.OLD_BUILD, world.firstBuild);
         ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
         List<NodeInfo> nodes =
                 LongStream.rangeClosed(1, config.nodes())

@@ -7,7 +7,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.placement.NodeSteps;
 import dev.quorate.placement.Placement;
 import dev.quorate.placement.PlacementOptions;
@@ -120,7 +120,8 @@ public final class MembershipOperator {
 
     private MetadataEntry joining(NodeId node) {
         return new TopologyChange.Join(
-                SimTicket.record(node).withWire(new WireRange(World.OLD_BUILD, world.firstBuild)));
+                SimTicket.record(node)
+                        .withWire(new VersionRange(World.OLD_BUILD, world.firstBuild)));
     }
 
     /// Whether every request is completed and no placement step is left. Runs after every event, so

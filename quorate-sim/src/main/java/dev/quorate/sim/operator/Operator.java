@@ -1,7 +1,7 @@
 package dev.quorate.sim.operator;
 
+import dev.quorate.api.Reach;
 import dev.quorate.core.NodeInput;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;

@@ -3,7 +3,7 @@ package dev.quorate.sim.operator;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.sim.cluster.SimNode;
 import dev.quorate.sim.world.World;
 import dev.quorate.types.NodeId;
@@ -41,7 +41,7 @@ public final class UpgradeOperator {
         MetadataView view = operator.newestView();
         for (SimNode node : nodes) {
             NodeInfo known = view == null ? null : view.topology().node(node.id());
-            WireRange supported = new WireRange(World.OLD_BUILD, node.storage.build);
+            VersionRange supported = new VersionRange(World.OLD_BUILD, node.storage.build);
             if (node.isUp() && known != null && !known.wire().equals(supported)) {
                 operator.propose(
                         node,

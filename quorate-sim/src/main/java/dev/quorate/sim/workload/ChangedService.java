@@ -1,10 +1,10 @@
 package dev.quorate.sim.workload;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.StateMachine;
 import dev.quorate.check.CheckRecord;
 import dev.quorate.check.CheckTable;
-import dev.quorate.core.NodeInput;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.Json;
 import dev.quorate.node.SteppedNode;
@@ -196,13 +196,7 @@ public final class ChangedService {
                         .encode(DataVersion.of(1));
         Outcome outcome =
                 node.scheduler()
-                        .join(
-                                node.shards()
-                                        .submit(
-                                                vshardOf(key),
-                                                entry,
-                                                DEADLINE,
-                                                NodeInput.Reach.FORWARD));
+                        .join(node.shards().submit(vshardOf(key), entry, DEADLINE, Reach.FORWARD));
         if (!(outcome instanceof Outcome.Applied)) {
             throw cluster.unsafe("a deposit has ended with " + outcome);
         }

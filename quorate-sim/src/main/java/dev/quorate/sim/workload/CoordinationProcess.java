@@ -1,6 +1,7 @@
 package dev.quorate.sim.workload;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.coordination.CallResult;
 import dev.quorate.coordination.CoordinationCall;
 import dev.quorate.coordination.CoordinationEffect;
@@ -10,7 +11,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.TopologyChange;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.sim.cluster.SimNode;
 import dev.quorate.sim.operator.Operator;
 import dev.quorate.types.Bytes;
@@ -71,7 +72,7 @@ public final class CoordinationProcess {
                         new TopologyChange.Rejoin(
                                 known.withIncarnation(node.incarnation())
                                         .withWire(
-                                                new WireRange(
+                                                new VersionRange(
                                                         ClusterVersion.V1, node.storage.build))));
             }
             node.plan(REGISTER_NANOS, this::start);
@@ -197,7 +198,7 @@ public final class CoordinationProcess {
                                     GroupId.METADATA,
                                     entry,
                                     node.now().nanos() + limit.toNanos(),
-                                    NodeInput.Reach.FORWARD));
+                                    Reach.FORWARD));
             case CoordinationEffect.Finished(long id, CallResult result) -> {
                 node.world().event(node.id().value(), "call " + id + " ends: " + result);
                 Open open = calls.remove(id);

@@ -64,7 +64,7 @@ public final class GreedyTransactions {
         once(
                 anyNode(),
                 random.nextInt(200, 900),
-                (node, _) -> node.wholeState().atOneMoment(Duration.ofSeconds(20), _ -> 0));
+                (node, _) -> node.backupCut().atOneMoment(Duration.ofSeconds(20), _ -> 0));
     }
 
     /// The first transaction makes the next two wait, so that they share a run.

@@ -1,7 +1,7 @@
 package dev.quorate.sim.workload;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.core.NodeInput.Reach;
+import dev.quorate.api.Reach;
 import dev.quorate.node.Json;
 import dev.quorate.node.ServiceFullException;
 import dev.quorate.node.ServiceSizes;

@@ -1,10 +1,10 @@
 package dev.quorate.sim.workload;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.core.NodeEffect;
 import dev.quorate.core.NodeInput;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.session.SessionKey;

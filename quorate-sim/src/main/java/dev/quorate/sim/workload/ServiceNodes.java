@@ -11,7 +11,7 @@ import dev.quorate.node.SteppedNode;
 import dev.quorate.node.Transaction;
 import dev.quorate.node.TransactionClient;
 import dev.quorate.node.UnknownException;
-import dev.quorate.node.call.ServiceUpgrade;
+import dev.quorate.node.call.RolloutGate;
 import dev.quorate.service.Codec;
 import dev.quorate.service.Services;
 import dev.quorate.sim.ServiceSimulation.Reply;
@@ -69,7 +69,7 @@ public final class ServiceNodes implements SimApplication {
             SteppedNode node,
             TransactionClient client,
             long bootEpoch,
-            @Nullable ServiceUpgrade gate) {}
+            @Nullable RolloutGate gate) {}
 
     /// Encodes a result as its number, so that a model needs no codec.
     private static final class Numbered<R extends @Nullable Object> implements Codec<R> {
@@ -164,7 +164,7 @@ public final class ServiceNodes implements SimApplication {
     /// Passes a request through the gate of a node, during a rollout.
     ///
     /// @param then gets the reason of a rejection; empty if the request may be sent
-    void admit(NodeId id, ServiceUpgrade.Need need, Consumer<String> then) {
+    void admit(NodeId id, RolloutGate.Need need, Consumer<String> then) {
         Running process = Objects.requireNonNull(processes.get(id));
         CompletableFuture<String> verdict =
                 Objects.requireNonNull(process.gate())
@@ -202,7 +202,7 @@ public final class ServiceNodes implements SimApplication {
     }
 
     /// Registers a start after its announcement, as a real node does.
-    private void register(NodeId id, Running process, ServiceUpgrade gate) {
+    private void register(NodeId id, Running process, RolloutGate gate) {
         NodeInfo known = process.node().metadata().topology().node(id);
         if (known != null && known.incarnation() == process.bootEpoch()) {
             ready.add(id);
@@ -239,7 +239,7 @@ public final class ServiceNodes implements SimApplication {
                         ++starts << REQUEST_ID_BITS,
                         List.of());
         Services program = rollout == null ? services : rollout.programOf(id);
-        ServiceUpgrade gate = rollout == null ? null : node.startServices(starts, program);
+        RolloutGate gate = rollout == null ? null : node.startServices(starts, program);
         Running process =
                 new Running(scheduler, node, node.newTransactionClient(program), starts, gate);
         processes.put(id, process);

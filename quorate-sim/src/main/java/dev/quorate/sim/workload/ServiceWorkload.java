@@ -10,7 +10,7 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RoutingTable;
 import dev.quorate.node.ClusterSnapshot;
 import dev.quorate.node.Transaction;
-import dev.quorate.node.call.ServiceUpgrade;
+import dev.quorate.node.call.RolloutGate;
 import dev.quorate.service.Codec;
 import dev.quorate.service.DataVersion;
 import dev.quorate.service.Service;
@@ -421,7 +421,7 @@ public final class ServiceWorkload implements SimWorkload, State {
                     };
             application.admit(
                     node,
-                    new ServiceUpgrade.Need(service.name(), version, isWrite),
+                    new RolloutGate.Need(service.name(), version, isWrite),
                     rejection -> {
                         if (!rejection.isEmpty()) {
                             end(then, new Reply.Refusal<>(rejection));

@@ -1,6 +1,7 @@
 package dev.quorate.sim.workload;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.core.NodeInput;
 import dev.quorate.session.SessionCommand;
 import dev.quorate.session.WriteAttempts;
@@ -104,7 +105,7 @@ final class SessionWrites {
                                     request.group(),
                                     payload,
                                     node.now().nanos() + limitNanos,
-                                    NodeInput.Reach.FORWARD));
+                                    Reach.FORWARD));
                     advance();
                 }
                 case WriteAttempts.Pause(long nanos) ->

@@ -4,7 +4,7 @@ import dev.quorate.enrolment.Claim;
 import dev.quorate.enrolment.Inquiry;
 import dev.quorate.enrolment.InquiryReply;
 import dev.quorate.enrolment.MemberNotice;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.transport.CertificateRequest;
 import dev.quorate.transport.EnrolmentRequest.Announcement;
 import dev.quorate.transport.failure.MessageText;
@@ -138,7 +138,7 @@ public final class InquiryCodec {
                         node.client(),
                         node.addresses(),
                         node.labels(),
-                        new WireRange(node.wireMin(), node.wireMax()));
+                        new VersionRange(node.wireMin(), node.wireMax()));
         return new Inquiry(claim, request.der(), founders, in.readBoolean() ? cluster(in) : null);
     }
 

@@ -3,7 +3,7 @@ package dev.quorate.transport.enrolment;
 import dev.quorate.enrolment.Claim;
 import dev.quorate.enrolment.Inquiry;
 import dev.quorate.enrolment.InquiryReply;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.transport.CertificateRequest;
 import dev.quorate.transport.ClusterCa;
 import dev.quorate.transport.EnrolmentReply;
@@ -32,7 +32,7 @@ public final class SampleInquiries {
                         "b:6379",
                         new TreeMap<>(Map.of("admin", "b:8081")),
                         new TreeMap<>(Map.of("zone", "a")),
-                        new WireRange(1, 2));
+                        new VersionRange(1, 2));
         return new Inquiry(claim, request.der(), List.of("a:7400", "b:7400"), cluster);
     }
 

@@ -8,7 +8,7 @@ import dev.quorate.enrolment.Claim;
 import dev.quorate.enrolment.Inquiry;
 import dev.quorate.enrolment.InquiryReply;
 import dev.quorate.enrolment.MemberNotice;
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.transport.CertificateRequest;
 import dev.quorate.transport.ClusterCa;
 import dev.quorate.transport.ClusterSecret;
@@ -189,7 +189,7 @@ class SecretExchangeTest {
                         "",
                         new TreeMap<>(Map.of("enrol", "a:7401")),
                         new TreeMap<>(Map.of("voter", "no")),
-                        new WireRange(1, 5));
+                        new VersionRange(1, 5));
         return new Inquiry(claim, request.der(), List.of("a:7400", "b:7400"), CLUSTER);
     }
 

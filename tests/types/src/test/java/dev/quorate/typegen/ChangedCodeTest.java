@@ -6,8 +6,8 @@ import dev.quorate.api.UnknownCommand;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.StoredType;
-import dev.quorate.node.json.JsonShapes;
-import dev.quorate.node.json.Shape;
+import dev.quorate.node.json.JsonSchemas;
+import dev.quorate.node.json.Schema;
 import dev.quorate.types.Bytes;
 import java.io.InputStream;
 import java.lang.reflect.Array;
@@ -70,8 +70,14 @@ class ChangedCodeTest {
         try (URLClassLoader classes = Compilers.compile(sources, isKotlin, directory)) {
             for (int i = 0; i < titles.size(); i++) {
                 Entity<?> first = define(classes.loadClass("c" + i + "r1.Value"), isKotlin);
-                Entity<?> second = define(classes.loadClass("c" + i + "r2.Value"), isKotlin);
                 boolean isHarmless = titles.get(i).endsWith(": starts");
+                Entity<?> second;
+                try {
+                    second = define(classes.loadClass("c" + i + "r2.Value"), isKotlin);
+                } catch (EntityException refused) {
+                    assertThat(isHarmless).as("%s: %s", titles.get(i), refused).isFalse();
+                    continue;
+                }
                 Deployment deployment =
                         new Deployment(first, valuesOf(first, isHarmless ? second : first));
                 String found = deployment.refusalOf(second);
@@ -89,12 +95,12 @@ class ChangedCodeTest {
     /// @param checker admits the values, as a new check in a constructor must
     private static List<Object> valuesOf(Entity<?> writer, Entity<?> checker) {
         RandomJson guesses = new RandomJson();
-        Shape shape = JsonShapes.of(writer.type().value().codec());
+        Schema schema = JsonSchemas.of(writer.type().value().codec());
         List<Object> values = new ArrayList<>();
         for (int left = 20 * VALUES; left > 0 && values.size() < VALUES; left--) {
             try {
                 Object value =
-                        writer.type().value().decode(Bytes.utf8(guesses.of(shape).toString()));
+                        writer.type().value().decode(Bytes.utf8(guesses.of(schema).toString()));
                 StoredType format = checker.type().value();
                 var _ = format.encode(format.decode(writer.type().value().encodeVerified(value)));
                 values.add(value);

@@ -1,8 +1,8 @@
 package dev.quorate.node.call.view;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.call.ClientNode;
 import dev.quorate.node.transaction.RunDiscarded;

@@ -1,9 +1,10 @@
 package dev.quorate.node.call.view;
 
-import dev.quorate.core.NodeInput.Reach;
-import dev.quorate.node.Cluster;
+import dev.quorate.api.Reach;
+import dev.quorate.node.PlanOptions;
 import dev.quorate.node.Queries;
 import dev.quorate.node.ReplicatedGroup;
+import dev.quorate.node.ServedCluster;
 import dev.quorate.node.call.body.KeyWorkspace;
 import dev.quorate.node.transaction.SlotAccess;
 import dev.quorate.node.transaction.TransactionJob;
@@ -37,7 +38,7 @@ public final class SlotViews implements AutoCloseable {
         WRITE
     }
 
-    private final Cluster cluster;
+    private final ServedCluster cluster;
     private final long id;
     private final SortedMap<GroupId, SlotSet> masks;
     private final long earliestMicros;
@@ -45,7 +46,7 @@ public final class SlotViews implements AutoCloseable {
     private final boolean isComplete;
     private volatile boolean isClosed;
 
-    private SlotViews(Cluster cluster, SlotSet slots, Locks locks, SlotAccess locked) {
+    private SlotViews(ServedCluster cluster, SlotSet slots, Locks locks, SlotAccess locked) {
         this.cluster = cluster;
         id = cluster.scheduler().randomId();
         masks = slots.byGroup(vshard -> locked.groupOf(firstSlot(slots, vshard)));
@@ -78,7 +79,7 @@ public final class SlotViews implements AutoCloseable {
     /// @param cluster a node with queries
     /// @return as [TransactionRunner#run]
     public static CompletableFuture<SlotViews> open(
-            Cluster cluster,
+            ServedCluster cluster,
             TransactionRunner runner,
             SlotSet slots,
             Locks locks,
@@ -134,7 +135,9 @@ public final class SlotViews implements AutoCloseable {
 
     /// Queries that read the view of one of the [#groups].
     public Queries queriesOf(GroupId group) {
-        return Objects.requireNonNull(cluster.queries()).over(vshardsOf(group)).atView(id, group);
+        return Objects.requireNonNull(cluster.queries())
+                .over(vshardsOf(group))
+                .with(PlanOptions.atView(id, group));
     }
 
     private void send(ViewRequest request) {

@@ -46,7 +46,7 @@ class LeaderBodiesTest {
         // afterwards this node knows the leader
         var _ = node.entity(COUNTER, "k").ask(new Add());
         LeaderBodies bodies = new LeaderBodies();
-        bodies.start(node);
+        bodies.start(node.internal());
         var request = new EntityHost.EffectRequest("k", slots, /* id= */ null, /* caller= */ 1);
         return bodies.submit(request, _ -> null, Duration.ofSeconds(30)).join();
     }

@@ -3,11 +3,13 @@ package dev.quorate.kvsim.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.kv.state.DataRequests;
+import dev.quorate.kv.state.KvStateMachine;
 import dev.quorate.kvsim.cluster.SimEngine;
 import dev.quorate.kvsim.cluster.SimProgram;
 import dev.quorate.kvsim.cluster.StoreMachine;
 import dev.quorate.kvsim.cluster.StoredRows;
 import dev.quorate.kvsim.redis.RedisCall;
+import dev.quorate.kvsim.redis.RedisPorts;
 import dev.quorate.kvsim.redis.RespChannel;
 import dev.quorate.listener.topology.ListenerRole;
 import dev.quorate.sim.SimCluster;
@@ -43,7 +45,9 @@ final class StoreCalls extends SimProgram {
 
     private void call(String expected, Runnable done, String... words) {
         RespChannel channel =
-                idle.isEmpty() ? process(new NodeId(1)).connect(ListenerRole.PLAIN) : idle.remove();
+                idle.isEmpty()
+                        ? RedisPorts.of(process(new NodeId(1))).connect(ListenerRole.PLAIN)
+                        : idle.remove();
         waiting.put(
                 channel,
                 reply -> {
@@ -74,7 +78,11 @@ final class StoreCalls extends SimProgram {
     @Override
     public StoredMachine create(GroupId group) {
         return new StoreMachine(
-                group, CountedCalls.SIZES, StoreMachine.Observer.NONE, new SimEngine());
+                group,
+                CountedCalls.SIZES,
+                StoreMachine.Observer.NONE,
+                new SimEngine(),
+                KvStateMachine::new);
     }
 
     @Override

@@ -8,7 +8,7 @@ import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.metadata.ServiceVersions;
-import dev.quorate.node.json.Shape;
+import dev.quorate.node.json.Schema;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -32,17 +32,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the shapes of the entities' types, the names of their tasks and the [ProgramRecord] in
+/// Keeps the schemas of the entities' types, the names of their tasks and the [ProgramRecord] in
 /// group 0, and decides from them whether this node's program may run (rules V1, V6 and V7). Not
 /// thread-safe.
-public final class ProgramShapes {
+public final class ProgramSchemas {
     static final String KIND = "entity-shape";
 
-    private static final Logger LOG = LoggerFactory.getLogger(ProgramShapes.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ProgramSchemas.class);
     private static final String TYPES = "types";
     private static final String TASKS = "tasks";
 
-    /// Names among the shapes of a backup. No type has such a name.
+    /// Names among the schemas of a backup. No type has such a name.
     private static final String PROGRAMS_IN_BACKUP = "#programs";
 
     private static final String ROLLOUT_IN_BACKUP = "#rollout";
@@ -54,45 +54,45 @@ public final class ProgramShapes {
     private static final int DIFFERENCES_MAX = 5;
 
     private final EntityHost host;
-    private final SortedMap<String, Shape> own = new TreeMap<>();
+    private final SortedMap<String, Schema> own = new TreeMap<>();
     private final long digest;
     private boolean hasRun;
 
-    /// The types whose shapes are stored.
+    /// The types whose schemas are stored.
     private final Set<String> recorded = new HashSet<>();
 
     /// The names of the tasks that were registered or retired, with their status.
-    private final SortedMap<String, Shape.Status> tasks = new TreeMap<>();
+    private final SortedMap<String, Schema.Status> tasks = new TreeMap<>();
 
     private final Set<String> recordedTasks = new HashSet<>();
 
-    public ProgramShapes(EntityHost host) {
+    public ProgramSchemas(EntityHost host) {
         this.host = host;
-        host.types().forEach((name, type) -> own.put(name, ShapeComparison.shapeOf(type)));
-        digest = Hash64.of(Shape.of("a program", own).writeTo(new BytesWriter()).finish());
+        host.types().forEach((name, type) -> own.put(name, SchemaComparison.shapeOf(type)));
+        digest = Hash64.of(Schema.of("a program", own).writeTo(new BytesWriter()).finish());
     }
 
-    /// Equal for programs with equal shapes.
+    /// Equal for programs with equal schemas.
     public long digest() {
         return digest;
     }
 
     /// The entry that forgets a type without entities.
     public static MetadataEntry removal(MetadataView view, String type) {
-        MetadataEntry shape = new RegistryChange.Remove(keyOf(type), RegistryChange.ANY);
+        MetadataEntry schema = new RegistryChange.Remove(keyOf(type), RegistryChange.ANY);
         ProgramRecord rest = ProgramRecord.in(view).without(type);
         return rest.equals(ProgramRecord.in(view))
-                ? shape
-                : new MetadataEntry.Batch(List.of(shape, rest.entryAfter(view)));
+                ? schema
+                : new MetadataEntry.Batch(List.of(schema, rest.entryAfter(view)));
     }
 
-    /// Whether group 0 has the shape of a type.
+    /// Whether group 0 has the schema of a type.
     public static boolean isStored(MetadataView view, String type) {
         return view.registry().value(keyOf(type)) != null;
     }
 
-    /// The stored shape of a type; null if there is none.
-    public static @Nullable Shape stored(MetadataView view, String type) {
+    /// The stored schema of a type; null if there is none.
+    public static @Nullable Schema stored(MetadataView view, String type) {
         RegistryValue stored = view.registry().value(keyOf(type));
         return stored == null ? null : decode(stored.content());
     }
@@ -101,7 +101,7 @@ public final class ProgramShapes {
         return new RegistryKey(KIND, TYPES, type);
     }
 
-    /// The stored shapes by type, the programs that have run, and the backfills that have ended.
+    /// The stored schemas by type, the programs that have run, and the backfills that have ended.
     public static SortedMap<String, Bytes> forBackup(MetadataView view) {
         SortedMap<String, Bytes> shapes = new TreeMap<>();
         view.registry()
@@ -121,7 +121,7 @@ public final class ProgramShapes {
     /// What [#forBackup] gives in a cluster that has run only this program.
     public SortedMap<String, Bytes> asBackup() {
         SortedMap<String, Bytes> shapes = new TreeMap<>();
-        own.forEach((type, shape) -> shapes.put(type, encode(shape)));
+        own.forEach((type, schema) -> shapes.put(type, encode(schema)));
         return shapes;
     }
 
@@ -130,7 +130,7 @@ public final class ProgramShapes {
         return carried == null ? ProgramRecord.NONE : ProgramRecord.decode(carried);
     }
 
-    /// Why this program must not load a backup with these shapes; empty if it may.
+    /// Why this program must not load a backup with these schemas; empty if it may.
     public String refusalOfBackup(Map<String, Bytes> backup) {
         List<String> all =
                 new ArrayList<>(
@@ -141,13 +141,13 @@ public final class ProgramShapes {
         return sentence("the backup has", all);
     }
 
-    /// What this program would misread in data with the shapes of a backup.
+    /// What this program would misread in data with the schemas of a backup.
     ///
     /// @param isShared whether their program would run beside this one
     public List<String> differencesFrom(
             Map<String, Bytes> backup, boolean isShared, Predicate<ProgramRecord.Step> hasEnded) {
         boolean hasWritten = digestsIn(backup.get(PROGRAMS_IN_BACKUP)).contains(digest);
-        Map<String, ShapeComparison> compared = new TreeMap<>();
+        Map<String, SchemaComparison> compared = new TreeMap<>();
         backup.forEach((type, content) -> {
             if (own.containsKey(type)) {
                 compared.put(
@@ -172,12 +172,12 @@ public final class ProgramShapes {
                 .restoring(rolloutIn(backup), declared(Map.of()), ProgramRecord.membersIn(view));
     }
 
-    private static Shape decode(Bytes stored) {
-        return Shape.read(new BytesReader(Deflation.inflate(stored)));
+    private static Schema decode(Bytes stored) {
+        return Schema.read(new BytesReader(Deflation.inflate(stored)));
     }
 
-    private static Bytes encode(Shape shape) {
-        return Deflation.deflate(shape.writeTo(new BytesWriter()).finish());
+    private static Bytes encode(Schema schema) {
+        return Deflation.deflate(schema.writeTo(new BytesWriter()).finish());
     }
 
     /// Why this program must not start; empty if it may.
@@ -185,7 +185,7 @@ public final class ProgramShapes {
     /// @param view at least as new as the start
     String refusal(MetadataView view) {
         hasRun = programs(view).contains(digest);
-        Map<String, ShapeComparison> compared = compareAll(view);
+        Map<String, SchemaComparison> compared = compareAll(view);
         List<String> all =
                 new ArrayList<>(differencesIn(compared, ProgramRecord.in(view)::hasEnded));
         for (RegistryValue stored : view.registry().valuesOf(KIND, TYPES)) {
@@ -208,7 +208,7 @@ public final class ProgramShapes {
     }
 
     private List<String> differencesIn(
-            Map<String, ShapeComparison> compared, Predicate<ProgramRecord.Step> hasEnded) {
+            Map<String, SchemaComparison> compared, Predicate<ProgramRecord.Step> hasEnded) {
         List<String> all = new ArrayList<>();
         compared.forEach((type, one) -> {
             one.differences().forEach(what -> all.add("in entity " + type + ", " + what));
@@ -228,13 +228,13 @@ public final class ProgramShapes {
         return all;
     }
 
-    private Map<String, ShapeComparison> compareAll(MetadataView view) {
-        Map<String, ShapeComparison> compared = new TreeMap<>();
+    private Map<String, SchemaComparison> compareAll(MetadataView view) {
+        Map<String, SchemaComparison> compared = new TreeMap<>();
         own.keySet().forEach(type -> compared.put(type, compare(view, type)));
         return compared;
     }
 
-    private ProgramRecord.Program declared(Map<String, ShapeComparison> compared) {
+    private ProgramRecord.Program declared(Map<String, SchemaComparison> compared) {
         ProgramRecord.Program program =
                 new ProgramRecord.Program(
                         own.keySet(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
@@ -277,8 +277,8 @@ public final class ProgramShapes {
 
     /// Adds the names of tasks.
     void register(Tasks added) {
-        added.retired().forEach(name -> tasks.putIfAbsent(name, Shape.Status.RETIRED));
-        added.byName().keySet().forEach(name -> tasks.put(name, Shape.Status.USED));
+        added.retired().forEach(name -> tasks.putIfAbsent(name, Schema.Status.RETIRED));
+        added.byName().keySet().forEach(name -> tasks.put(name, Schema.Status.USED));
         recordedTasks.removeAll(added.byName().keySet());
     }
 
@@ -295,14 +295,14 @@ public final class ProgramShapes {
         boolean hasNewName =
                 tasks.entrySet().stream()
                         .anyMatch(one ->
-                                one.getValue() == Shape.Status.USED
+                                one.getValue() == Schema.Status.USED
                                         && statusOf(view, one.getKey()) == null);
         return view.registry().valuesOf(KIND, TASKS).stream()
                 .map(one -> one.key().member())
                 .filter(name ->
                         hasNewName
                                 && !tasks.containsKey(name)
-                                && statusOf(view, name) == Shape.Status.USED)
+                                && statusOf(view, name) == Schema.Status.USED)
                 .map(name ->
                         ("task %s is missing: if its class was renamed, add alias(NewClass.class,"
                              + " \"%1$s\") to Tasks; if it was removed, add retire(\"%1$s\");"
@@ -311,7 +311,7 @@ public final class ProgramShapes {
                 .toList();
     }
 
-    private static Shape.@Nullable Status statusOf(MetadataView view, String task) {
+    private static Schema.@Nullable Status statusOf(MetadataView view, String task) {
         RegistryValue stored = view.registry().value(new RegistryKey(KIND, TASKS, task));
         return stored == null ? null : decode(stored.content()).status();
     }
@@ -330,7 +330,7 @@ public final class ProgramShapes {
                         + (all.size() > DIFFERENCES_MAX ? "; and further differences" : "");
     }
 
-    private ShapeComparison compare(MetadataView view, String type) {
+    private SchemaComparison compare(MetadataView view, String type) {
         return compare(
                 type,
                 stored(view, type),
@@ -340,17 +340,17 @@ public final class ProgramShapes {
                 hasRun);
     }
 
-    private ShapeComparison compare(
+    private SchemaComparison compare(
             String type,
-            @Nullable Shape stored,
+            @Nullable Schema stored,
             int activeVersion,
             ProgramRecord rollout,
             boolean isShared,
             boolean isKnown) {
-        return new ShapeComparison(
+        return new SchemaComparison(
                 stored,
                 Objects.requireNonNull(own.get(type)),
-                new ShapeComparison.Situation(
+                new SchemaComparison.Situation(
                         Objects.requireNonNull(host.types().get(type)).changes(),
                         activeVersion,
                         rollout.droppedIn(type),
@@ -358,10 +358,10 @@ public final class ProgramShapes {
                         isKnown));
     }
 
-    /// Adds the type's shape to the entry that records its first use, so that no data lacks one.
+    /// Adds the type's schema to the entry that records its first use, so that no data lacks one.
     MetadataEntry withShape(MetadataView view, String type, MetadataEntry activation) {
-        MetadataEntry shape = own.containsKey(type) ? update(view, type) : null;
-        return shape == null ? activation : new MetadataEntry.Batch(List.of(activation, shape));
+        MetadataEntry schema = own.containsKey(type) ? update(view, type) : null;
+        return schema == null ? activation : new MetadataEntry.Batch(List.of(activation, schema));
     }
 
     /// The entries that store an accepted program: each type from its first use on, and each task
@@ -387,7 +387,7 @@ public final class ProgramShapes {
                 entries.add(
                         versions.replacement(
                                 new RegistryKey(KIND, TASKS, name),
-                                encode(Shape.of("a task").with(status))));
+                                encode(Schema.of("a task").with(status))));
             } else {
                 recordedTasks.add(name);
             }
@@ -395,13 +395,13 @@ public final class ProgramShapes {
         return entries;
     }
 
-    /// Null if the stored shape stays.
+    /// Null if the stored schema stays.
     private @Nullable MetadataEntry update(MetadataView view, String type) {
-        Shape merged = compare(view, type).merged();
+        Schema merged = compare(view, type).merged();
         Bytes content = encode(merged);
         if (content.length() > RegistryValue.BYTES_MAX) {
-            SortedMap<String, Shape> names = new TreeMap<>(merged.parts());
-            names.replaceAll((_, part) -> Shape.of(Shape.UNKNOWN).as(part.role()));
+            SortedMap<String, Schema> names = new TreeMap<>(merged.parts());
+            names.replaceAll((_, part) -> Schema.of(Schema.UNKNOWN).as(part.role()));
             content = encode(merged.with(names));
         }
         if (content.length() > RegistryValue.BYTES_MAX) {
@@ -411,7 +411,7 @@ public final class ProgramShapes {
                     type);
             return null;
         }
-        Shape stored = stored(view, type);
+        Schema stored = stored(view, type);
         return decode(content).equals(stored)
                 ? null
                 : new ServiceVersions(view).replacement(keyOf(type), content);

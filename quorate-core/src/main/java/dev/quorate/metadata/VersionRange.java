@@ -4,11 +4,11 @@ package dev.quorate.metadata;
 ///
 /// @param min oldest, at least 0
 /// @param max newest, at most [#VERSION_MAX]
-public record WireRange(int min, int max) {
+public record VersionRange(int min, int max) {
     /// Highest version that the formats can represent.
     public static final int VERSION_MAX = 0xffff;
 
-    public WireRange {
+    public VersionRange {
         if (min < 0 || max < min || max > VERSION_MAX) {
             throw new IllegalArgumentException("not a range of versions: " + min + ".." + max);
         }

@@ -39,8 +39,8 @@ import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.NamedType;
 
-/// Derives the [Shape] of a type by reflection, from the way in which Jackson writes it (rule V1).
-public final class JsonShapes {
+/// Derives the [Schema] of a type by reflection, from the way in which Jackson writes it (rule V1).
+public final class JsonSchemas {
     /// Limits of one type. What lies beyond is left to the checks of its data.
     private static final int DEPTH_MAX = 12;
 
@@ -59,32 +59,32 @@ public final class JsonShapes {
 
     private int visited;
 
-    private JsonShapes(ObjectMapper mapper) {
+    private JsonSchemas(ObjectMapper mapper) {
         this.mapper = mapper;
         config = mapper.serializationConfig();
     }
 
-    /// The shape of a codec's values.
-    public static Shape of(Codec<?> codec) {
+    /// The schema of a codec's values.
+    public static Schema of(Codec<?> codec) {
         return codec instanceof JsonCodec<?> json
-                ? new JsonShapes(json.mapper()).visit(json.reader().getValueType())
-                : Shape.of(Shape.UNKNOWN);
+                ? new JsonSchemas(json.mapper()).visit(json.reader().getValueType())
+                : Schema.of(Schema.UNKNOWN);
     }
 
     /// One encoded value, as facts.
-    public static Shape ofValue(Bytes json) {
+    public static Schema ofValue(Bytes json) {
         try {
             return facts(FACTS.readTree(json.toByteArray()));
         } catch (JacksonException _) {
-            return Shape.of(Shape.UNKNOWN).as(Shape.Role.FACT);
+            return Schema.of(Schema.UNKNOWN).as(Schema.Role.FACT);
         }
     }
 
-    private static Shape facts(JsonNode value) {
-        Map<String, Shape> parts = new TreeMap<>();
+    private static Schema facts(JsonNode value) {
+        Map<String, Schema> parts = new TreeMap<>();
         value.properties().forEach(field -> parts.put(field.getKey(), facts(field.getValue())));
-        return Shape.of(value.isObject() ? "an object" : shortened(value.toString()), parts)
-                .as(Shape.Role.FACT);
+        return Schema.of(value.isObject() ? "an object" : shortened(value.toString()), parts)
+                .as(Schema.Role.FACT);
     }
 
     private static String shortened(String text) {
@@ -93,13 +93,13 @@ public final class JsonShapes {
                 : text;
     }
 
-    private Shape visit(JavaType type) {
+    private Schema visit(JavaType type) {
         int earlier = path.indexOf(type);
         if (earlier >= 0) {
-            return Shape.of("the type that encloses it at distance " + (path.size() - earlier));
+            return Schema.of("the type that encloses it at distance " + (path.size() - earlier));
         }
         if (path.size() == DEPTH_MAX || ++visited > PARTS_MAX) {
-            return Shape.of(Shape.UNKNOWN);
+            return Schema.of(Schema.UNKNOWN);
         }
         path.add(type);
         try {
@@ -109,32 +109,32 @@ public final class JsonShapes {
         }
     }
 
-    private Shape describe(JavaType type) {
+    private Schema describe(JavaType type) {
         Class<?> raw = type.getRawClass();
         if (type.isReferenceType() && raw == Optional.class) {
-            return Shape.of("an Optional", Map.of("[]", visit(type.getContentType())));
+            return Schema.of("an Optional", Map.of("[]", visit(type.getContentType())));
         }
         if (type.isMapLikeType()) {
-            return Shape.of(
+            return Schema.of(
                     "a map",
                     Map.of("[key]", visit(type.getKeyType()), "[]", visit(type.getContentType())));
         }
         if (type.isContainerType() && raw != byte[].class && raw != char[].class) {
-            return Shape.of(
+            return Schema.of(
                     type.isTypeOrSubTypeOf(Set.class) ? "a set" : "a list",
                     Map.of("[]", visit(type.getContentType())));
         }
         if (raw.isPrimitive() || raw.isArray() || raw.getName().startsWith("java.")) {
-            return Shape.of(raw.getSimpleName());
+            return Schema.of(raw.getSimpleName());
         }
         BeanDescription bean = new BeanShapes(mapper).written(type);
         if (raw.isEnum()) {
-            return Shape.of("an enum", constants(raw));
+            return Schema.of("an enum", constants(raw));
         }
         if (type.isAbstract()) {
             JsonTypeInfo tag = bean.getClassAnnotations().get(JsonTypeInfo.class);
             String property = tag == null ? MappingRules.TYPE_PROPERTY : tag.property();
-            return Shape.of(
+            return Schema.of(
                     "one of several classes, named in \"" + property + "\"",
                     alternatives(type, bean));
         }
@@ -142,21 +142,21 @@ public final class JsonShapes {
         if (delegate != null) {
             return visit(delegate.getType());
         }
-        return new BeanShapes(mapper).writer(type) == null ? Shape.of(OWN_FORMAT) : fields(bean);
+        return new BeanShapes(mapper).writer(type) == null ? Schema.of(OWN_FORMAT) : fields(bean);
     }
 
-    private Map<String, Shape> constants(Class<?> type) {
-        Map<String, Shape> parts = new TreeMap<>();
+    private Map<String, Schema> constants(Class<?> type) {
+        Map<String, Schema> parts = new TreeMap<>();
         for (Object each : type.getEnumConstants()) {
             Enum<?> constant = (Enum<?>) each;
             JsonNode stored = mapper.valueToTree(constant);
             parts.put(
                     stored.isValueNode() ? stored.asString() : constant.name(),
-                    new Shape(
+                    new Schema(
                             // a number may be the position, which another constant can take
                             stored.isString() ? "a constant" : constant.name(),
-                            Shape.Role.ALTERNATIVE,
-                            Shape.Status.USED,
+                            Schema.Role.ALTERNATIVE,
+                            Schema.Status.USED,
                             SinceVersions.ofConstant(constant),
                             aliasesOf(constant),
                             new TreeMap<>()));
@@ -176,13 +176,13 @@ public final class JsonShapes {
         }
     }
 
-    private Map<String, Shape> alternatives(JavaType type, BeanDescription bean) {
-        Map<String, Shape> parts = new TreeMap<>();
+    private Map<String, Schema> alternatives(JavaType type, BeanDescription bean) {
+        Map<String, Schema> parts = new TreeMap<>();
         Collection<NamedType> subtypes =
                 config.getSubtypeResolver()
                         .collectAndResolveSubtypesByClass(config, bean.getClassInfo());
         for (NamedType subtype :
-                subtypes.stream().sorted(Comparator.comparing(JsonShapes::nameOf)).toList()) {
+                subtypes.stream().sorted(Comparator.comparing(JsonSchemas::nameOf)).toList()) {
             Class<?> raw = subtype.getType();
             if (type.isTypeOrSuperTypeOf(raw)
                     && !type.hasRawClass(raw)
@@ -191,7 +191,7 @@ public final class JsonShapes {
                         mapper.getTypeFactory()
                                 .constructSpecializedType(
                                         type, raw, /* relaxedCompatibilityCheck= */ true);
-                parts.put(nameOf(subtype), visit(own).as(Shape.Role.ALTERNATIVE));
+                parts.put(nameOf(subtype), visit(own).as(Schema.Role.ALTERNATIVE));
             }
         }
         return parts;
@@ -201,8 +201,8 @@ public final class JsonShapes {
         return subtype.hasName() ? subtype.getName() : subtype.getType().getSimpleName();
     }
 
-    private Shape fields(BeanDescription bean) {
-        SortedMap<String, Shape> parts = new TreeMap<>();
+    private Schema fields(BeanDescription bean) {
+        SortedMap<String, Schema> parts = new TreeMap<>();
         JsonFormat format = bean.getClassAnnotations().get(JsonFormat.class);
         boolean isArray = format != null && format.shape() == JsonFormat.Shape.ARRAY;
         BeanDeserializerBase reader = new BeanShapes(mapper).reader(bean.getType());
@@ -222,9 +222,10 @@ public final class JsonShapes {
         JsonIgnoreProperties removed = bean.getClassAnnotations().get(JsonIgnoreProperties.class);
         for (String name : removed == null ? new String[0] : removed.value()) {
             parts.put(
-                    name, Shape.of(Shape.UNKNOWN).as(Shape.Role.FIELD).with(Shape.Status.RETIRED));
+                    name,
+                    Schema.of(Schema.UNKNOWN).as(Schema.Role.FIELD).with(Schema.Status.RETIRED));
         }
-        return Shape.of(isArray ? "an object written as an array" : "an object", parts);
+        return Schema.of(isArray ? "an object written as an array" : "an object", parts);
     }
 
     /// Such a field does not come back from storage.
@@ -235,20 +236,20 @@ public final class JsonShapes {
                         || declared.access() == JsonProperty.Access.WRITE_ONLY);
     }
 
-    private Shape field(
+    private Schema field(
             BeanPropertyDefinition property, AnnotatedMember accessor, String position) {
         JsonSerialize writer = accessor.getAnnotation(JsonSerialize.class);
-        Shape content =
+        Schema content =
                 writer != null && writer.using() != ValueSerializer.None.class
-                        ? Shape.of(OWN_FORMAT)
+                        ? Schema.of(OWN_FORMAT)
                         : visit(property.getPrimaryType());
         JsonAlias former = accessor.getAnnotation(JsonAlias.class);
-        return new Shape(
-                content.kind().equals(Shape.UNKNOWN)
-                        ? Shape.UNKNOWN
+        return new Schema(
+                content.kind().equals(Schema.UNKNOWN)
+                        ? Schema.UNKNOWN
                         : content.kind() + formatOf(accessor) + position,
-                Shape.Role.FIELD,
-                isDeprecated(accessor) ? Shape.Status.DEPRECATED : Shape.Status.USED,
+                Schema.Role.FIELD,
+                isDeprecated(accessor) ? Schema.Status.DEPRECATED : Schema.Status.USED,
                 Math.max(content.since(), AbsentValues.versionOf(accessor)),
                 former == null ? List.of() : List.of(former.value()),
                 content.parts());

@@ -1,6 +1,6 @@
 package dev.quorate.node.directory;
 
-import dev.quorate.metadata.WireRange;
+import dev.quorate.metadata.VersionRange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.ClusterVersion;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///   has seen that applied
 /// @param clusterVersion the cluster version as last known, which is also the format version of the
 ///   file: builds that do not support it refuse the directory before they read anything else
-public record ClusterCatalog(
+public record MembershipFile(
         ClusterId cluster,
         NodeId self,
         long bootEpoch,
@@ -29,13 +29,13 @@ public record ClusterCatalog(
         Bytes founding,
         int clusterVersion) {
     /// The cluster versions that this build supports.
-    public static final WireRange SUPPORTED =
-            new WireRange(ClusterVersion.V1, ClusterVersion.LATEST);
+    public static final VersionRange SUPPORTED =
+            new VersionRange(ClusterVersion.V1, ClusterVersion.LATEST);
 
     private static final String MAGIC = "QRCATLG1";
 
     /// Creates the catalog of a node that has seen no upgrade of its cluster.
-    public ClusterCatalog(
+    public MembershipFile(
             ClusterId cluster, NodeId self, long bootEpoch, List<KnownPeer> peers, Bytes founding) {
         this(cluster, self, bootEpoch, peers, founding, 1);
     }
@@ -49,7 +49,7 @@ public record ClusterCatalog(
                         .formatted(SUPPORTED, clusterVersion);
     }
 
-    public ClusterCatalog {
+    public MembershipFile {
         peers = List.copyOf(peers);
         if (bootEpoch < 1) {
             throw new IllegalArgumentException("boot epoch must be positive: " + bootEpoch);
@@ -57,15 +57,15 @@ public record ClusterCatalog(
     }
 
     /// The catalog for the next start.
-    public ClusterCatalog nextBoot() {
-        return new ClusterCatalog(cluster, self, bootEpoch + 1, peers, founding, clusterVersion);
+    public MembershipFile nextBoot() {
+        return new MembershipFile(cluster, self, bootEpoch + 1, peers, founding, clusterVersion);
     }
 
     /// The catalog of a founded cluster, with new peers.
     ///
     /// @param version the cluster version
-    public ClusterCatalog founded(List<KnownPeer> now, int version) {
-        return new ClusterCatalog(
+    public MembershipFile founded(List<KnownPeer> now, int version) {
+        return new MembershipFile(
                 cluster, self, bootEpoch, now, Bytes.EMPTY, Math.max(version, clusterVersion));
     }
 
@@ -84,7 +84,7 @@ public record ClusterCatalog(
     /// Reads the file.
     ///
     /// @throws StartRefused if the file is invalid; the message names it
-    public static ClusterCatalog load(Path file) {
+    public static MembershipFile load(Path file) {
         CheckedFile.Versioned found = CheckedFile.readAny(file, MAGIC);
         String outdated = outdated(found.version());
         if (outdated != null) {
@@ -94,7 +94,7 @@ public record ClusterCatalog(
                 file,
                 found.content(),
                 in ->
-                        new ClusterCatalog(
+                        new MembershipFile(
                                 Fields.readCluster(in),
                                 new NodeId(in.readLong()),
                                 in.readLong(),

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// threads. Thread-safe.
 ///
 /// @hidden
-public final class WholeState {
+public final class BackupCut {
     private static final Duration REQUEST = Duration.ofSeconds(2);
     private static final String UNAVAILABLE =
             ", and all groups are needed: see `quorate health`, and try again";
@@ -38,7 +38,7 @@ public final class WholeState {
     private final Scheduler scheduler;
     private final TransactionRunner runner;
 
-    WholeState(RequestGateway gateway, GroupZero zero, Shards shards) {
+    BackupCut(RequestGateway gateway, GroupZero zero, Shards shards) {
         runner = Objects.requireNonNull(TransactionRunner.of(shards));
         changes = new ShardChangeSender(gateway);
         this.zero = zero;
@@ -46,8 +46,8 @@ public final class WholeState {
     }
 
     /// The instance of a node, for Quorate's own backups.
-    public static WholeState of(Quorate node) {
-        return node.newWholeState();
+    public static BackupCut of(Quorate node) {
+        return node.internal().newBackupCut();
     }
 
     /// The moment could not be held, or a state could not be loaded; the message says why.

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeInput.Reach;
 import dev.quorate.kv.KvStateMachines;
 import dev.quorate.kv.command.KvQuery;
 import dev.quorate.kv.command.KvWrite;
@@ -14,8 +14,8 @@ import dev.quorate.kv.command.QueryCodec;
 import dev.quorate.kv.command.ReplyCodec;
 import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.listener.resp.Reply;
+import dev.quorate.node.BackupCut;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.WholeState;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Writes wait while all groups are read as they are at one moment.
-class WholeStateTest {
+class BackupCutTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     @TempDir private Path directory;
@@ -42,10 +42,10 @@ class WholeStateTest {
             AtomicInteger attempts = new AtomicInteger();
             Observed observed =
                     await().atMost(LIMIT.multipliedBy(4))
-                            .ignoreException(WholeState.Failed.class)
+                            .ignoreException(BackupCut.Failed.class)
                             .until(
                                     () ->
-                                            WholeState.of(node)
+                                            BackupCut.of(node)
                                                     .atOneMoment(
                                                             LIMIT,
                                                             _ ->
@@ -79,12 +79,12 @@ class WholeStateTest {
     void aPauseThatEndedByItselfIsAFailure() {
         try (KvStateMachines machines = KvStateMachines.memory(directory.resolve("data"));
                 Quorate node = Quorate.startSingle(directory, machines)) {
-            WholeState state = WholeState.of(node);
+            BackupCut state = BackupCut.of(node);
             assertThatThrownBy(() ->
                             state.atOneMoment(
                                     Duration.ofMillis(300),
                                     _ -> set(node, Bytes.utf8("key")).join()))
-                    .isInstanceOf(WholeState.Failed.class)
+                    .isInstanceOf(BackupCut.Failed.class)
                     .hasMessageContaining("could not all be stopped");
         }
     }

@@ -2,8 +2,8 @@ package dev.quorate.node.call;
 
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityType;
-import dev.quorate.node.json.JsonShapes;
-import dev.quorate.node.json.Shape;
+import dev.quorate.node.json.JsonSchemas;
+import dev.quorate.node.json.Schema;
 import dev.quorate.types.Bytes;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.RecordComponent;
@@ -21,9 +21,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Compares the shape of an entity's type with the stored one (rule V1). It refuses only what loses
-/// a stored name or its structure; whether values fit is left to the checks of the data. Pure.
-final class ShapeComparison {
+/// Compares the schema of an entity's type with the stored one (rule V1). It refuses only what
+/// loses a stored name or its structure; whether values fit is left to the checks of the data.
+/// Pure.
+final class SchemaComparison {
     private static final List<String> INTEGERS = List.of("Byte", "Short", "Integer", "Long");
 
     /// Divides a kind into the use of a message, the structure, and what annotations add to that.
@@ -36,7 +37,7 @@ final class ShapeComparison {
             Pattern.compile(
                     "\\?|a format of the application.*|the type that encloses.*|an Optional.*");
 
-    /// What a comparison depends on, beside the shapes.
+    /// What a comparison depends on, beside the schemas.
     ///
     /// @param activeVersion of the type; no data has the parts of later ones
     /// @param dropped the paths of the fields that the cluster no longer writes
@@ -53,18 +54,18 @@ final class ShapeComparison {
     private final List<String> differences = new ArrayList<>();
     private final SortedSet<String> retired = new TreeSet<>();
     private final SortedSet<String> renamed = new TreeSet<>();
-    private final Shape merged;
+    private final Schema merged;
 
     /// Whether the present part is in the element of a set, or the key of a map.
     private boolean isCompared;
 
     /// @param stored null if the cluster has none
-    ShapeComparison(@Nullable Shape stored, Shape own, Situation situation) {
+    SchemaComparison(@Nullable Schema stored, Schema own, Situation situation) {
         this.situation = situation;
-        merged = compare("", Objects.requireNonNullElse(stored, Shape.of(own.kind())), own);
+        merged = compare("", Objects.requireNonNullElse(stored, Schema.of(own.kind())), own);
     }
 
-    /// The initial value in the former mapping, which stored shapes have, unless that mapping
+    /// The initial value in the former mapping, which stored schemas have, unless that mapping
     /// cannot write it.
     private static Bytes initialOf(EntityType type) {
         Object initial = type.initial().get();
@@ -75,52 +76,52 @@ final class ShapeComparison {
         }
     }
 
-    /// The shape of a type in this program.
-    static Shape shapeOf(EntityType type) {
-        Map<String, Shape> parts = new TreeMap<>();
-        parts.put("value", JsonShapes.of(type.value().codec()));
+    /// The schema of a type in this program.
+    static Schema shapeOf(EntityType type) {
+        Map<String, Schema> parts = new TreeMap<>();
+        parts.put("value", JsonSchemas.of(type.value().codec()));
         if (type.adapted() == null) {
-            parts.put("initial", JsonShapes.ofValue(initialOf(type)));
+            parts.put("initial", JsonSchemas.ofValue(initialOf(type)));
         }
         type.collections()
                 .forEach((name, formats) ->
                         parts.put(
                                 "collection " + name,
-                                Shape.of(
+                                Schema.of(
                                                 "a collection",
                                                 Map.of(
                                                         "key",
                                                         keyOf(formats.declared().keyType()),
                                                         "element",
-                                                        JsonShapes.of(formats.values().codec())))
-                                        .as(Shape.Role.COLLECTION)));
+                                                        JsonSchemas.of(formats.values().codec())))
+                                        .as(Schema.Role.COLLECTION)));
         type.handlers()
                 .forEach((name, handler) -> {
-                    Shape content = JsonShapes.of(handler.messages().codec());
+                    Schema content = JsonSchemas.of(handler.messages().codec());
                     String kind =
                             (handler.isWrite() ? "a write with " : "a read with ") + content.kind();
                     parts.put(
                             "message " + name,
-                            Shape.of(kind, content.parts())
+                            Schema.of(kind, content.parts())
                                     .since(content.since())
-                                    .as(Shape.Role.MESSAGE));
+                                    .as(Schema.Role.MESSAGE));
                 });
-        return Shape.of("a type", parts);
+        return Schema.of("a type", parts);
     }
 
     /// The components of a key are stored by position, so they may be renamed, but not swapped.
-    private static Shape keyOf(Class<?> type) {
+    private static Schema keyOf(Class<?> type) {
         if (!type.isRecord()) {
-            return Shape.of(MethodType.methodType(type).wrap().returnType().getSimpleName());
+            return Schema.of(MethodType.methodType(type).wrap().returnType().getSimpleName());
         }
-        Map<String, Shape> parts = new TreeMap<>();
+        Map<String, Schema> parts = new TreeMap<>();
         RecordComponent[] components = type.getRecordComponents();
         for (int i = 0; i < components.length; i++) {
             String position = "component " + (i + 1);
             parts.put(position, keyOf(components[i].getType()));
-            parts.put(components[i].getName(), Shape.of(position).as(Shape.Role.FACT));
+            parts.put(components[i].getName(), Schema.of(position).as(Schema.Role.FACT));
         }
-        return Shape.of("a record of " + components.length + " components", parts);
+        return Schema.of("a record of " + components.length + " components", parts);
     }
 
     /// What this program would misread, each with the way out.
@@ -138,12 +139,12 @@ final class ShapeComparison {
         return renamed;
     }
 
-    /// The shape to store: all names that stored data may have.
-    Shape merged() {
+    /// The schema to store: all names that stored data may have.
+    Schema merged() {
         return merged;
     }
 
-    private Shape compare(String path, Shape stored, Shape own) {
+    private Schema compare(String path, Schema stored, Schema own) {
         if (!reads(path, stored, own)) {
             differ(
                     path,
@@ -151,15 +152,15 @@ final class ShapeComparison {
                     "keep it as it was");
             return situation.hasRun() ? stored : own;
         }
-        if (own.kind().equals(Shape.UNKNOWN)) {
+        if (own.kind().equals(Schema.UNKNOWN)) {
             return stored;
         }
         // the parts of an enum that becomes a text, for example, mean nothing to that
         if (!structureOf(stored).equals(structureOf(own))) {
             return situation.hasRun() ? stored : own;
         }
-        SortedMap<String, Shape> parts = new TreeMap<>(own.parts());
-        parts.values().removeIf(part -> part.status() == Shape.Status.RETIRED);
+        SortedMap<String, Schema> parts = new TreeMap<>(own.parts());
+        parts.values().removeIf(part -> part.status() == Schema.Status.RETIRED);
         boolean wasCompared = isCompared;
         isCompared |= own.kind().startsWith("a set") || path.endsWith("[key]");
         parts.forEach((name, part) -> {
@@ -169,7 +170,7 @@ final class ShapeComparison {
         });
         stored.parts()
                 .forEach((name, part) -> {
-                    Shape kept = follow(join(path, name), name, part, own);
+                    Schema kept = follow(join(path, name), name, part, own);
                     if (kept != null) {
                         parts.put(name, kept);
                     }
@@ -181,14 +182,14 @@ final class ShapeComparison {
     /// An earlier program cannot keep a constant or subtype that it lacks, tell elements apart by
     /// an unknown field, or see to which unwrapped object one belongs. So those must wait until all
     /// nodes have them.
-    private void added(String path, Shape own, Shape container) {
+    private void added(String path, Schema own, Schema container) {
         boolean isFlattened =
                 Stream.concat(Stream.of(container), container.parts().values().stream())
                         .anyMatch(one -> one.kind().contains(", unwrapped"));
         boolean needsAllNodes =
-                own.role() == Shape.Role.FIELD
+                own.role() == Schema.Role.FIELD
                         ? isFlattened || (isCompared && situation.isShared())
-                        : own.role() == Shape.Role.ALTERNATIVE && situation.isShared();
+                        : own.role() == Schema.Role.ALTERNATIVE && situation.isShared();
         if (needsAllNodes && own.since() <= situation.activeVersion()) {
             differ(
                     path,
@@ -197,14 +198,14 @@ final class ShapeComparison {
         }
     }
 
-    private static String structureOf(Shape shape) {
-        return shape.kind()
+    private static String structureOf(Schema schema) {
+        return schema.kind()
                 .replaceFirst("(?s)(, unwrapped| written as | at position ).*", "")
                 .replace("a set", "a list");
     }
 
     /// Whether a kind may read what another one has stored.
-    private static boolean reads(String path, Shape stored, Shape own) {
+    private static boolean reads(String path, Schema stored, Schema own) {
         String before = stored.kind();
         String now = own.kind();
         if (before.equals(now)
@@ -216,7 +217,7 @@ final class ShapeComparison {
         if (path.matches("(?s)collection [^.]*\\.key(\\..*)?")) {
             return INTEGERS.contains(before) && INTEGERS.indexOf(now) > INTEGERS.indexOf(before);
         }
-        if (own.role() == Shape.Role.FACT) {
+        if (own.role() == Schema.Role.FACT) {
             return before.equals("null") && now.equals("[]");
         }
         return formOf(before).equals(formOf(now))
@@ -232,24 +233,24 @@ final class ShapeComparison {
         return path.isEmpty() || name.startsWith("[") ? path + name : path + "." + name;
     }
 
-    /// @return what stays in the stored shape; null for nothing
-    private @Nullable Shape follow(String path, String name, Shape stored, Shape container) {
-        Shape own = container.parts().get(name);
+    /// @return what stays in the stored schema; null for nothing
+    private @Nullable Schema follow(String path, String name, Schema stored, Schema container) {
+        Schema own = container.parts().get(name);
         boolean isDropped =
-                stored.status() == Shape.Status.RETIRED || situation.dropped().contains(path);
+                stored.status() == Schema.Status.RETIRED || situation.dropped().contains(path);
         if (stored.since() > situation.activeVersion()) {
             return own == null && situation.hasRun() ? stored : own;
         }
         if (own == null) {
             return missing(path, name, stored, container, isDropped);
         }
-        if (own.status() == Shape.Status.RETIRED) {
+        if (own.status() == Schema.Status.RETIRED) {
             if (!isDropped) {
                 retired.add(path);
             }
             return stored;
         }
-        if (isDropped && own.status() == Shape.Status.USED) {
+        if (isDropped && own.status() == Schema.Status.USED) {
             differences.add(
                     path
                             + " was retired, so entities written since then lack it: run the"
@@ -258,8 +259,8 @@ final class ShapeComparison {
         return isDropped ? stored : compare(path, stored, own);
     }
 
-    private @Nullable Shape missing(
-            String path, String name, Shape stored, Shape container, boolean isDropped) {
+    private @Nullable Schema missing(
+            String path, String name, Schema stored, Schema container, boolean isDropped) {
         if (container.parts().values().stream().anyMatch(part -> part.aliases().contains(name))) {
             if (situation.isShared() && !isDropped) {
                 differ(
@@ -295,7 +296,7 @@ final class ShapeComparison {
             differ(path, "is missing", remedy);
         }
         boolean isForgotten =
-                isAllowed(path) || (remedy.isEmpty() && stored.role() != Shape.Role.COLLECTION);
+                isAllowed(path) || (remedy.isEmpty() && stored.role() != Schema.Role.COLLECTION);
         return isForgotten && !situation.hasRun() ? null : stored;
     }
 

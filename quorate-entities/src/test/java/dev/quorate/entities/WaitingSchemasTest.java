@@ -10,7 +10,7 @@ import dev.quorate.entity.wire.OutboxReport;
 import dev.quorate.message.Write;
 import dev.quorate.node.EntityClient;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.call.ProgramShapes;
+import dev.quorate.node.call.ProgramSchemas;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What waits in outboxes keeps its shape on a real node, and goes with its type.
+/// What waits in outboxes keeps its schema on a real node, and goes with its type.
 @Tag("full")
 @Tag("always")
-class WaitingShapesTest {
+class WaitingSchemasTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     @TempDir Path directory;
@@ -84,7 +84,7 @@ class WaitingShapesTest {
     void leaveATaskAndTwoMessages() {
         try (Quorate node = start(Entities.of(ORDER, LEDGER))) {
             assertThat(order(node)).isOne();
-            assertThat(ProgramShapes.stored(node.metadata().view(), "order")).isNotNull();
+            assertThat(ProgramSchemas.stored(node.metadata().view(), "order")).isNotNull();
         }
     }
 
@@ -121,7 +121,8 @@ class WaitingShapesTest {
             deleteAll(node, "ledger");
             assertThat(kindsIn(node)).containsExactly("task.Charge");
             deleteAll(node, "order");
-            assertThat(node.entityClient().sizes().values()).allMatch(size -> size.count() == 0);
+            assertThat(node.internal().entityClient().sizes().values())
+                    .allMatch(size -> size.count() == 0);
         }
         try (Quorate node = start(Entities.of(ORDER, LEDGER, Entity.of("other", 0L)))) {
             assertThat(order(node)).isOne();
@@ -147,7 +148,7 @@ class WaitingShapesTest {
     }
 
     private static List<String> kindsIn(Quorate node) {
-        return node.entityClient().outbox().orElseThrow().backlog().stream()
+        return node.internal().entityClient().outbox().orElseThrow().backlog().stream()
                 .map(OutboxReport.Backlog::kind)
                 .toList();
     }
@@ -155,7 +156,8 @@ class WaitingShapesTest {
     private static void deleteAll(Quorate node, String type) {
         await().atMost(LIMIT)
                 .until(() ->
-                        node.entityClient()
+                        node.internal()
+                                .entityClient()
                                 .deletePartOf(type)
                                 .equals(new EntityClient.Deleted(0, 0)));
     }

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Sorted;
 import dev.quorate.message.Write;
-import dev.quorate.node.json.Shape;
+import dev.quorate.node.json.Schema;
 import dev.quorate.service.Since;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -21,7 +21,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /// The changes of a program that a node accepts, and the remedies that it names for the others.
-class ShapeComparisonTest {
+class SchemaComparisonTest {
     record Account(int balance, String owner) {}
 
     record Renamed(int credit, String owner) {}
@@ -55,7 +55,7 @@ class ShapeComparisonTest {
 
     private static final Entity<Account> FIRST = account(new Account(0, null));
 
-    private Shape stored;
+    private Schema stored;
     private boolean isRollback;
     private Set<String> dropped = Set.of();
 
@@ -66,10 +66,10 @@ class ShapeComparisonTest {
     /// Starts a program in a cluster of several nodes; returns why it is refused.
     private String start(Entity<?> program) {
         var comparison =
-                new ShapeComparison(
+                new SchemaComparison(
                         stored,
-                        ShapeComparison.shapeOf(program.type()),
-                        new ShapeComparison.Situation(
+                        SchemaComparison.shapeOf(program.type()),
+                        new SchemaComparison.Situation(
                                 program.type().changes(),
                                 1,
                                 dropped,
@@ -77,7 +77,7 @@ class ShapeComparisonTest {
                                 isRollback));
         if (comparison.differences().isEmpty()) {
             stored =
-                    Shape.read(
+                    Schema.read(
                             new BytesReader(
                                     comparison.merged().writeTo(new BytesWriter()).finish()));
         }
@@ -118,18 +118,18 @@ class ShapeComparisonTest {
 
     @Test
     void aShapeOfVersion040HasItsFurtherFieldsAndNoFacts() {
-        Shape field = Shape.of("long").as(Shape.Role.FIELD);
-        Shape old =
-                Shape.of(
+        Schema field = Schema.of("long").as(Schema.Role.FIELD);
+        Schema old =
+                Schema.of(
                         "an object",
                         Map.of(
-                                "\0format", Shape.of("").as(Shape.Role.FACT),
+                                "\0format", Schema.of("").as(Schema.Role.FACT),
                                 "\0more",
-                                        Shape.of(
+                                        Schema.of(
                                                 "further parts",
-                                                Map.of("eTag", field, "[1]", Shape.of("long")))));
+                                                Map.of("eTag", field, "[1]", Schema.of("long")))));
 
-        assertThat(Shape.read(new BytesReader(old.writeTo(new BytesWriter()).finish())).parts())
+        assertThat(Schema.read(new BytesReader(old.writeTo(new BytesWriter()).finish())).parts())
                 .isEqualTo(Map.of("eTag", field));
     }
 

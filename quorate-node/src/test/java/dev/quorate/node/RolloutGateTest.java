@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.quorate.node.call.ServiceUpgrade;
+import dev.quorate.node.call.RolloutGate;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceCommand;
 import dev.quorate.service.ServiceState;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// A rolling upgrade of an application whose command gets a new component.
 @Tag("full")
 @Tag("always")
-class ServiceUpgradeTest {
+class RolloutGateTest {
     record Pay(long amount) {}
 
     record PayWithFee(long amount, @Since(2) long fee) {}
@@ -112,7 +112,7 @@ class ServiceUpgradeTest {
 
     /// Waits for the cause in the log, without asking the node for its status.
     private static void restartTooLate(Trio trio) throws Exception {
-        Logger logger = (Logger) LoggerFactory.getLogger(ServiceUpgrade.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(RolloutGate.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.list = new CopyOnWriteArrayList<>();
         log.start();

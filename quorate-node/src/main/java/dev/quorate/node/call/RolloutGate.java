@@ -45,10 +45,10 @@ import org.slf4j.LoggerFactory;
 /// Announces this node's services and their versions, and holds a request back until all nodes have
 /// what it needs. [ServiceVersions] decides. Thread-safe.
 ///
-/// For entities it also checks the program against the stored shapes, before the node registers its
-/// start or runs a handler.
-public final class ServiceUpgrade implements ClientNode.Versions {
-    private static final Logger LOG = LoggerFactory.getLogger(ServiceUpgrade.class);
+/// For entities it also checks the program against the stored schemas, before the node registers
+/// its start or runs a handler.
+public final class RolloutGate implements ClientNode.Versions {
+    private static final Logger LOG = LoggerFactory.getLogger(RolloutGate.class);
     private static final long POLL_NANOS = 20_000_000;
     private static final long REFUSED_PAUSE_NANOS = 5_000_000_000L;
     private static final Duration PROPOSAL = Duration.ofSeconds(2);
@@ -88,7 +88,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
     private long pauseNanos = POLL_NANOS;
     private long proposeAtNanos;
     private int refusals;
-    private final @Nullable ProgramShapes shapes;
+    private final @Nullable ProgramSchemas shapes;
     private final @Nullable EntityHost entities;
 
     /// The fields that this program retires, and that its writes still keep (rule V6).
@@ -115,7 +115,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
             Function<Duration, Runnable> send,
             Runnable reject) {}
 
-    public ServiceUpgrade(
+    public RolloutGate(
             GroupZero zero, NodeBoot self, StateMachineFactory factory, Scheduler scheduler) {
         this.zero = zero;
         this.self = self;
@@ -126,7 +126,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         proposeAtNanos = scheduler.nanos();
         startedNanos = proposeAtNanos;
         entities = factory instanceof EntityHost host ? host : null;
-        shapes = entities == null ? null : new ProgramShapes(entities);
+        shapes = entities == null ? null : new ProgramSchemas(entities);
         shapeRefusal = shapes == null ? "" : null;
         if (factory instanceof EntityHost host) {
             host.runIn(new Context());
@@ -242,7 +242,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
                 // that message is clearer, and its remedy the same
                 shapeRefusal = trouble().isEmpty() ? refusal : trouble();
             } else if (shapes.start(view, self.node()) == null) {
-                retiring = ProgramShapes.retiring(ProgramRecord.in(view), self.node());
+                retiring = ProgramSchemas.retiring(ProgramRecord.in(view), self.node());
                 shapeRefusal = "";
             }
         }
@@ -264,7 +264,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
             return null;
         }
         ProgramRecord stored = ProgramRecord.in(view);
-        retiring = ProgramShapes.retiring(stored, self.node());
+        retiring = ProgramSchemas.retiring(stored, self.node());
         ProgramRecord next =
                 stored.dropping(
                         retiring.stream()
@@ -284,11 +284,11 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         return !ClusterVersion.isServed(view.version())
                 || ((refusals >= REFUSALS_MAX || announcements(view).isEmpty())
                         && checkShapes(view)
-                        && hasStoredShapes());
+                        && hasStoredSchemas());
     }
 
-    /// Whether group 0 has the shapes of this program, or cannot store them.
-    public synchronized boolean hasStoredShapes() {
+    /// Whether group 0 has the schemas of this program, or cannot store them.
+    public synchronized boolean hasStoredSchemas() {
         return shapes == null
                 || !"".equals(shapeRefusal)
                 || refusals >= REFUSALS_MAX
@@ -390,7 +390,7 @@ public final class ServiceUpgrade implements ClientNode.Versions {
         return isFirstVersion;
     }
 
-    /// The first write of a type also waits a moment for its shape, without which the next program
+    /// The first write of a type also waits a moment for its schema, without which the next program
     /// would not be checked.
     private boolean admitsCall(Need need) {
         if (zero.closed() != null || !admits(need)) {

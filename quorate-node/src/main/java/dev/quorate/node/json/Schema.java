@@ -14,18 +14,18 @@ import java.util.TreeMap;
 /// @param since the version of the entity's type that has added it
 /// @param aliases its former names; they are not stored
 /// @param parts by their stored names
-public record Shape(
+public record Schema(
         String kind,
         Role role,
         Status status,
         int since,
         List<String> aliases,
-        SortedMap<String, Shape> parts) {
+        SortedMap<String, Schema> parts) {
 
     /// The kind of a part that has not been examined. It agrees with all others.
     public static final String UNKNOWN = "?";
 
-    /// What a part is to its container. Stored shapes contain the ordinals.
+    /// What a part is to its container. Stored schemas contain the ordinals.
     public enum Role {
         /// A type, its value, or the content of a container.
         CONTENT,
@@ -38,7 +38,7 @@ public record Shape(
         FACT
     }
 
-    /// The steps in which a field is removed. Stored shapes contain the ordinals.
+    /// The steps in which a field is removed. Stored schemas contain the ordinals.
     public enum Status {
         USED,
         DEPRECATED,
@@ -46,36 +46,36 @@ public record Shape(
     }
 
     /// Content of version 1 with these parts.
-    public static Shape of(String kind, Map<String, Shape> parts) {
-        return new Shape(kind, Role.CONTENT, Status.USED, 1, List.of(), new TreeMap<>(parts));
+    public static Schema of(String kind, Map<String, Schema> parts) {
+        return new Schema(kind, Role.CONTENT, Status.USED, 1, List.of(), new TreeMap<>(parts));
     }
 
     /// Content of version 1 without parts.
-    public static Shape of(String kind) {
+    public static Schema of(String kind) {
         return of(kind, Map.of());
     }
 
-    /// The same shape in another role.
-    public Shape as(Role next) {
-        return new Shape(kind, next, status, since, aliases, parts);
+    /// The same schema in another role.
+    public Schema as(Role next) {
+        return new Schema(kind, next, status, since, aliases, parts);
     }
 
-    /// The same shape with other parts.
-    public Shape with(SortedMap<String, Shape> next) {
-        return new Shape(kind, role, status, since, aliases, next);
+    /// The same schema with other parts.
+    public Schema with(SortedMap<String, Schema> next) {
+        return new Schema(kind, role, status, since, aliases, next);
     }
 
-    /// The same shape with another status.
-    public Shape with(Status next) {
-        return new Shape(kind, role, next, since, aliases, parts);
+    /// The same schema with another status.
+    public Schema with(Status next) {
+        return new Schema(kind, role, next, since, aliases, parts);
     }
 
-    /// The same shape in another version.
-    public Shape since(int version) {
-        return new Shape(kind, role, status, version, aliases, parts);
+    /// The same schema in another version.
+    public Schema since(int version) {
+        return new Schema(kind, role, status, version, aliases, parts);
     }
 
-    /// Appends the shape.
+    /// Appends the schema.
     public BytesWriter writeTo(BytesWriter out) {
         out.text(kind)
                 .choice(List.of(Role.values()), role)
@@ -87,12 +87,12 @@ public record Shape(
     }
 
     /// Reads what [#writeTo] wrote, without the facts about code that 0.4.0 has stored.
-    public static Shape read(BytesReader in) {
+    public static Schema read(BytesReader in) {
         String kind = in.text();
         Role role = in.choice(List.of(Role.values()));
         Status status = in.choice(List.of(Status.values()));
         int since = in.i32();
-        SortedMap<String, Shape> parts = new TreeMap<>();
+        SortedMap<String, Schema> parts = new TreeMap<>();
         for (int left = in.count(1); left > 0; left--) {
             parts.put(in.text(), read(in));
         }
@@ -105,6 +105,6 @@ public record Shape(
                     }
                 });
         parts.keySet().removeIf(name -> name.startsWith("\0"));
-        return new Shape(kind, role, status, since, List.of(), parts);
+        return new Schema(kind, role, status, since, List.of(), parts);
     }
 }

@@ -465,25 +465,25 @@
                 <include>dev/quorate/listener/*.java</include>
                 <include>dev/quorate/lock/*.java</include>
                 <include>dev/quorate/message/*.java</include>
-                <include>dev/quorate/metadata/CacheApplier.java</include>
+                <include>dev/quorate/internal/metadata/CacheApplier.java</include>
                 <include>dev/quorate/metadata/CatalogChange.java</include>
                 <include>dev/quorate/metadata/CatalogHistory.java</include>
-                <include>dev/quorate/metadata/ClosedState.java</include>
+                <include>dev/quorate/internal/metadata/ClosedState.java</include>
                 <include>dev/quorate/metadata/CommittedEntry.java</include>
                 <include>dev/quorate/metadata/DecisionLog.java</include>
                 <include>dev/quorate/metadata/DescriptorId.java</include>
                 <include>dev/quorate/metadata/DescriptorLease.java</include>
                 <include>dev/quorate/metadata/Founding.java</include>
                 <include>dev/quorate/metadata/MetadataApplier.java</include>
-                <include>dev/quorate/metadata/MetadataCache.java</include>
+                <include>dev/quorate/internal/metadata/MetadataCache.java</include>
                 <include>dev/quorate/metadata/MetadataEntry.java</include>
                 <include>dev/quorate/metadata/MetadataState.java</include>
                 <include>dev/quorate/metadata/MetadataView.java</include>
                 <include>dev/quorate/metadata/MigrationChange.java</include>
-                <include>dev/quorate/metadata/NodeBoot.java</include>
+                <include>dev/quorate/internal/metadata/NodeBoot.java</include>
                 <include>dev/quorate/metadata/RestoreState.java</include>
                 <include>dev/quorate/metadata/RoutingChange.java</include>
-                <include>dev/quorate/metadata/StandbyState.java</include>
+                <include>dev/quorate/internal/metadata/StandbyState.java</include>
                 <include>dev/quorate/metadata/TopologyChange.java</include>
                 <include>dev/quorate/node/*.java</include>
                 <include>dev/quorate/node/config/*.java</include>

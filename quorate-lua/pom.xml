@@ -12,7 +12,7 @@
 
   <properties>
     <!-- no part of the public API -->
-    <javadoc.substitute>dev/quorate/lua/vm/LuaMachine.java</javadoc.substitute>
+    <javadoc.substitute>dev/quorate/internal/lua/vm/LuaMachine.java</javadoc.substitute>
   </properties>
 
   <dependencies>

@@ -12,7 +12,7 @@
 
   <properties>
     <!-- no API -->
-    <javadoc.substitute>dev/quorate/kv/engine/Engine.java</javadoc.substitute>
+    <javadoc.substitute>dev/quorate/internal/rows/engine/Engine.java</javadoc.substitute>
     <tests.parallel>true</tests.parallel>
   </properties>
 

@@ -12,7 +12,7 @@
 
   <properties>
     <!-- no API -->
-    <javadoc.substitute>dev/quorate/s3/S3Buckets.java</javadoc.substitute>
+    <javadoc.substitute>dev/quorate/internal/s3/S3Buckets.java</javadoc.substitute>
   </properties>
 
   <dependencies>

@@ -12,7 +12,7 @@
 
   <properties>
     <tests.parallel>true</tests.parallel>
-    <javadoc.substitute>dev/quorate/storage/JournalOptions.java</javadoc.substitute>
+    <javadoc.substitute>dev/quorate/internal/storage/JournalOptions.java</javadoc.substitute>
   </properties>
 
   <dependencies>

@@ -1,6 +1,6 @@
-import dev.quorate.kvsim.StoreSimMain;
-import dev.quorate.sim.Scenario;
-import dev.quorate.sim.world.Variant;
+import dev.quorate.internal.kvsim.StoreSimMain;
+import dev.quorate.internal.sim.Scenario;
+import dev.quorate.internal.sim.world.Variant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.instrument.UnmodifiableClassException;

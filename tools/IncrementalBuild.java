@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /// Compiles the sources that are newer than their classes. If the signatures or constants of a
 /// class have changed, its users in all modules are marked as outdated, too.
 ///
-/// A *unit* is the name of a source file, such as `dev/quorate/raft/Raft`.
+/// A *unit* is the name of a source file, such as `dev/quorate/internal/raft/Raft`.
 final class IncrementalBuild {
     private static final FileTime OUTDATED = FileTime.fromMillis(0);
     private static final Pattern UNIT = Pattern.compile("dev/quorate/[\\w/]+");

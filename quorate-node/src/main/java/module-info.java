@@ -86,10 +86,10 @@ module dev.quorate.node {
             dev.quorate.rows,
             dev.quorate.sim;
 
-    uses dev.quorate.node.changes.ChangeDecoder;
-    uses dev.quorate.node.objects.BucketProvider;
-    uses dev.quorate.node.runtime.StartCheck;
+    uses dev.quorate.internal.backups.feed.ChangeDecoder;
+    uses dev.quorate.internal.backups.objects.BucketProvider;
+    uses dev.quorate.internal.node.runtime.StartCheck;
 
-    provides dev.quorate.node.runtime.StartCheck with
-            dev.quorate.node.standby.SealCheck.Starter;
+    provides dev.quorate.internal.node.runtime.StartCheck with
+            dev.quorate.internal.backups.standby.SealCheck.Starter;
 }

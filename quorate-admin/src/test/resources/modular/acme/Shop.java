@@ -1,6 +1,6 @@
 package acme;
 
-import dev.quorate.admin.BuildVersion;
+import dev.quorate.internal.admin.BuildVersion;
 import dev.quorate.admin.NodeAdmin;
 import dev.quorate.admin.NodeMetrics;
 import dev.quorate.node.Founders;

@@ -3,9 +3,9 @@ package dev.quorate.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.internal.node.health.Problem;
 import dev.quorate.node.Json;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.health.Problem;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceCommand;
 import dev.quorate.service.ServiceState;

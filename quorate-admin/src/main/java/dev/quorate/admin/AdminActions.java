@@ -1,8 +1,8 @@
 package dev.quorate.admin;
 
-import dev.quorate.admin.http.ActionResult;
-import dev.quorate.admin.http.AdminRoutes;
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.admin.http.ActionResult;
+import dev.quorate.internal.admin.http.AdminRoutes;
 import dev.quorate.node.Quorate;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;

@@ -1,11 +1,13 @@
 package dev.quorate.admin;
 
-import dev.quorate.admin.backup.ArchiveProgress;
-import dev.quorate.admin.backup.BackupJobs;
-import dev.quorate.admin.backup.BackupProgress;
-import dev.quorate.admin.metrics.DiskUsage;
-import dev.quorate.admin.metrics.ResourceUsage;
-import dev.quorate.node.health.HostFacts;
+import dev.quorate.internal.admin.BuildVersion;
+import dev.quorate.internal.admin.ClientListener;
+import dev.quorate.internal.admin.metrics.DiskUsage;
+import dev.quorate.internal.admin.metrics.ResourceUsage;
+import dev.quorate.internal.backups.jobs.ArchiveProgress;
+import dev.quorate.internal.backups.jobs.BackupJobs;
+import dev.quorate.internal.backups.jobs.BackupProgress;
+import dev.quorate.internal.node.health.HostFacts;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,9 +1,10 @@
 package dev.quorate.admin;
 
-import dev.quorate.admin.backup.ArchiveProgress;
-import dev.quorate.admin.metrics.BoundMeters;
-import dev.quorate.admin.metrics.Metrics;
-import dev.quorate.admin.metrics.NodeFigures;
+import dev.quorate.internal.admin.ClientListener;
+import dev.quorate.internal.admin.metrics.BoundMeters;
+import dev.quorate.internal.admin.metrics.Metrics;
+import dev.quorate.internal.admin.metrics.NodeFigures;
+import dev.quorate.internal.backups.jobs.ArchiveProgress;
 import dev.quorate.node.Quorate;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;

@@ -1,5 +1,6 @@
 package dev.quorate.admin;
 
+import dev.quorate.internal.admin.ClientListener;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.types.GroupId;

@@ -1,6 +1,6 @@
 package dev.quorate.admin;
 
-import dev.quorate.admin.metrics.DiskUsage;
+import dev.quorate.internal.admin.metrics.DiskUsage;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -2,11 +2,11 @@ package dev.quorate.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminClient;
-import dev.quorate.admin.http.AdminRequests;
-import dev.quorate.admin.http.AdminRole;
-import dev.quorate.admin.http.AdminToken;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminClient;
+import dev.quorate.internal.admin.http.AdminRequests;
+import dev.quorate.internal.admin.http.AdminRole;
+import dev.quorate.internal.admin.http.AdminToken;
 import dev.quorate.node.Quorate;
 import dev.quorate.service.Services;
 import java.io.IOException;

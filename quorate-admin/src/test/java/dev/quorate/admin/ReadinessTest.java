@@ -2,6 +2,7 @@ package dev.quorate.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.internal.admin.ClientListener;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Lifecycle;
 import dev.quorate.types.ClusterId;

@@ -1,8 +1,5 @@
 package dev.quorate.app;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminClient;
-import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.DevClusterDirectory;
 import dev.quorate.app.cluster.DevLayout;
@@ -10,7 +7,10 @@ import dev.quorate.app.cluster.DevOptions;
 import dev.quorate.app.cluster.EngineKind;
 import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.app.cluster.NodeProcess;
-import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminClient;
+import dev.quorate.internal.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.internal.storage.files.DurableFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,10 +1,10 @@
 package dev.quorate.app;
 
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.listener.server.ListenerSettings;
+import dev.quorate.internal.listener.server.ListenerSettings;
+import dev.quorate.internal.node.config.SettingKey;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.config.SettingKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

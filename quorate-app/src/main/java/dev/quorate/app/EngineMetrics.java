@@ -1,7 +1,7 @@
 package dev.quorate.app;
 
-import dev.quorate.admin.metrics.Metric;
-import dev.quorate.kv.engine.WriteStalls;
+import dev.quorate.internal.admin.metrics.Metric;
+import dev.quorate.internal.rows.engine.WriteStalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

@@ -1,10 +1,10 @@
 package dev.quorate.app;
 
-import dev.quorate.admin.files.FileErrors;
-import dev.quorate.admin.http.TlsFilesRefused;
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.kv.engine.EngineFailure;
-import dev.quorate.metadata.MetadataApplyStopped;
+import dev.quorate.internal.admin.files.FileErrors;
+import dev.quorate.internal.admin.http.TlsFilesRefused;
+import dev.quorate.internal.metadata.MetadataApplyStopped;
+import dev.quorate.internal.rows.engine.EngineFailure;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.StartRefused;

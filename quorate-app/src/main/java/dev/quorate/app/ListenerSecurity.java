@@ -1,14 +1,14 @@
 package dev.quorate.app;
 
-import dev.quorate.admin.http.AdminTlsFiles;
-import dev.quorate.admin.http.TlsFilesRefused;
-import dev.quorate.listener.client.ListenerOptions;
-import dev.quorate.listener.client.SharedPassword;
-import dev.quorate.listener.client.TlsFiles;
+import dev.quorate.internal.admin.http.AdminTlsFiles;
+import dev.quorate.internal.admin.http.TlsFilesRefused;
+import dev.quorate.internal.listener.client.ListenerOptions;
+import dev.quorate.internal.listener.client.SharedPassword;
+import dev.quorate.internal.listener.client.TlsFiles;
+import dev.quorate.internal.node.config.SettingKey;
+import dev.quorate.internal.node.health.HostFacts;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.config.SettingKey;
 import dev.quorate.node.coordination.SharedSettings;
-import dev.quorate.node.health.HostFacts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

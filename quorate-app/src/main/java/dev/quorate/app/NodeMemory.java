@@ -1,11 +1,11 @@
 package dev.quorate.app;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import dev.quorate.admin.metrics.Metric;
-import dev.quorate.admin.metrics.Metric.Sample;
 import dev.quorate.app.cluster.HostMachine;
 import dev.quorate.app.cluster.MemoryPlan;
-import dev.quorate.kv.engine.RocksMemory;
+import dev.quorate.internal.admin.metrics.Metric;
+import dev.quorate.internal.admin.metrics.Metric.Sample;
+import dev.quorate.internal.rows.engine.RocksMemory;
 import dev.quorate.node.config.QuorateConfig;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;

@@ -1,10 +1,10 @@
 package dev.quorate.app;
 
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.internal.node.config.SettingKey;
+import dev.quorate.internal.node.directory.NodeDirectory;
+import dev.quorate.internal.storage.files.DurableFiles;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.config.SettingKey;
-import dev.quorate.node.directory.NodeDirectory;
-import dev.quorate.storage.files.DurableFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package dev.quorate.app;
 
-import dev.quorate.kv.KvServer;
-import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.internal.kv.KvServer;
+import dev.quorate.internal.listener.client.ListenerOptions;
+import dev.quorate.internal.storage.SystemError;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
-import dev.quorate.storage.SystemError;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,9 +1,9 @@
 package dev.quorate.app;
 
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.internal.node.config.SettingKey;
+import dev.quorate.internal.types.UserText;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.config.SettingKey;
-import dev.quorate.types.UserText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.quorate.app;
 
-import dev.quorate.admin.BuildVersion;
+import dev.quorate.internal.admin.BuildVersion;
 import picocli.CommandLine.IVersionProvider;
 
 /// The version of this program, from the manifest of its jar.

@@ -3,8 +3,8 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.ReadyFile;
+import dev.quorate.internal.admin.http.NodeReport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

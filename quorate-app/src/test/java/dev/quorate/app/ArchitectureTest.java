@@ -9,7 +9,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
-import dev.quorate.types.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -377,12 +376,6 @@ class ArchitectureTest {
                 .filter(name -> name.startsWith("dev.quorate.tables"))
                 .forEach(expected::add);
 
-        assertThat(expected)
-                .filteredOn(name -> !name.equals("dev.quorate.spring"))
-                .allSatisfy(name ->
-                        assertThat(ALL.getPackage(name).isAnnotatedWith(Internal.class))
-                                .as("@Internal on " + name)
-                                .isEqualTo(!ApiSurface.isWhole(name)));
         // these jars have no descriptor
         expected.removeIf(name ->
                 name.matches("dev\\.quorate\\.(kv|kvsim|entities|indexes|app|spring|tables)\\b.*"));

@@ -3,10 +3,10 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
-import dev.quorate.transport.ClusterCa;
+import dev.quorate.internal.admin.http.NodeReport;
+import dev.quorate.internal.transport.ClusterCa;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.admin.backup.ArchivedMoments;
+import dev.quorate.internal.backups.jobs.ArchivedMoments;
 import dev.quorate.metadata.Founding;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.app.cluster.FreePorts;
 import dev.quorate.app.cluster.NodeProcess;
+import dev.quorate.internal.transport.ClusterCa;
 import dev.quorate.node.Founders;
-import dev.quorate.transport.ClusterCa;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.admin.backup.ArchivedMoments;
-import dev.quorate.node.archive.BackupCatalog;
-import dev.quorate.node.objects.TargetAddress;
+import dev.quorate.internal.backups.archive.BackupCatalog;
+import dev.quorate.internal.backups.jobs.ArchivedMoments;
+import dev.quorate.internal.backups.objects.TargetAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,14 +2,14 @@ package dev.quorate.app;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminClient;
-import dev.quorate.admin.http.AdminClient.AdminEndpoint;
-import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.NodeProcess;
 import dev.quorate.app.cluster.PidFile;
 import dev.quorate.app.cluster.ReadyFile;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminClient;
+import dev.quorate.internal.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.internal.admin.http.NodeReport;
 import dev.quorate.types.KeySlot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,10 @@
 package dev.quorate.app;
 
-import dev.quorate.kv.handler.StoreTable;
-import dev.quorate.kv.keyspace.Work;
-import dev.quorate.listener.request.CommandSpec;
-import dev.quorate.lua.vm.LuaMeter;
-import dev.quorate.types.Limits;
+import dev.quorate.internal.kv.handler.StoreTable;
+import dev.quorate.internal.listener.request.CommandSpec;
+import dev.quorate.internal.lua.vm.LuaMeter;
+import dev.quorate.internal.rows.keyspace.Work;
+import dev.quorate.internal.types.Limits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

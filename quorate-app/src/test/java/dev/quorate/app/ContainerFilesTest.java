@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.app.cluster.FreePorts;
+import dev.quorate.internal.node.config.SettingKey;
+import dev.quorate.internal.transport.ClusterSecret;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.config.SettingKey;
-import dev.quorate.transport.ClusterSecret;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

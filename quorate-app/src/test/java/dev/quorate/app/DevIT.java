@@ -3,12 +3,12 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.FreePorts;
 import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.app.cluster.ReadyFile;
+import dev.quorate.internal.admin.http.NodeReport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

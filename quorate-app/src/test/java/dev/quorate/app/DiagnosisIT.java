@@ -2,10 +2,10 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.admin.http.AdminClient;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.NodeProcess;
 import dev.quorate.app.cluster.ReadyFile;
+import dev.quorate.internal.admin.http.AdminClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

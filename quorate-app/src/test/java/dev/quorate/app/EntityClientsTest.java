@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
-import dev.quorate.kv.KvServer;
-import dev.quorate.listener.client.ListenerOptions;
+import dev.quorate.internal.kv.KvServer;
+import dev.quorate.internal.listener.client.ListenerOptions;
 import dev.quorate.message.Read;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;

@@ -3,9 +3,9 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
+import dev.quorate.internal.admin.http.NodeReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,12 +3,12 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.admin.http.AdminClient;
-import dev.quorate.admin.http.AdminClient.AdminEndpoint;
-import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.FreePorts;
 import dev.quorate.app.cluster.NodeProcess;
 import dev.quorate.app.cluster.ReadyFile;
+import dev.quorate.internal.admin.http.AdminClient;
+import dev.quorate.internal.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.internal.admin.http.NodeReport;
 import dev.quorate.node.Founders;
 import dev.quorate.node.config.QuorateConfig;
 import java.io.IOException;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.internal.transaction.TransactionStatus;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.TransactionClient;
-import dev.quorate.transaction.TransactionStatus;
 import dev.quorate.types.KeySlot;
 import java.io.IOException;
 import java.nio.file.Path;

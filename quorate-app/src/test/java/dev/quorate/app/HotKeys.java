@@ -2,10 +2,10 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.sim.history.LinearizabilityChecker;
-import dev.quorate.sim.history.LinearizabilityChecker.Verdict;
-import dev.quorate.sim.history.Operation;
-import dev.quorate.sim.history.Operation.Kind;
+import dev.quorate.internal.sim.history.LinearizabilityChecker;
+import dev.quorate.internal.sim.history.LinearizabilityChecker.Verdict;
+import dev.quorate.internal.sim.history.Operation;
+import dev.quorate.internal.sim.history.Operation.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.app.cluster.FreePorts;
+import dev.quorate.internal.types.Limits;
 import dev.quorate.node.Founders;
-import dev.quorate.types.Limits;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;

@@ -3,10 +3,10 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminClient;
-import dev.quorate.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.app.cluster.FreePorts;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminClient;
+import dev.quorate.internal.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.node.Founders;
 import java.io.File;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package dev.quorate.app;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.app.cluster.FreePorts;
-import dev.quorate.node.objects.ObjectStore;
-import dev.quorate.node.objects.TargetAddress;
+import dev.quorate.internal.backups.objects.ObjectStore;
+import dev.quorate.internal.backups.objects.TargetAddress;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.net.URI;

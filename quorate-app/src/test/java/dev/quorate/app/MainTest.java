@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.app.cluster.DevClusterDirectory;
 import dev.quorate.app.cluster.DevOptions;
-import dev.quorate.node.config.SettingKey;
-import dev.quorate.types.PrintableText;
+import dev.quorate.internal.node.config.SettingKey;
+import dev.quorate.internal.types.PrintableText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

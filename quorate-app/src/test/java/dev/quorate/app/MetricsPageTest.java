@@ -2,11 +2,11 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.admin.metrics.Metric;
-import dev.quorate.admin.metrics.Metric.Kind;
-import dev.quorate.admin.metrics.Metrics;
 import dev.quorate.app.cluster.MemoryPlan;
-import dev.quorate.node.health.Problem;
+import dev.quorate.internal.admin.metrics.Metric;
+import dev.quorate.internal.admin.metrics.Metric.Kind;
+import dev.quorate.internal.admin.metrics.Metrics;
+import dev.quorate.internal.node.health.Problem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,11 +3,11 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.FreePorts;
 import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.app.cluster.NodeProcess;
 import dev.quorate.app.cluster.ReadyFile;
+import dev.quorate.internal.admin.http.NodeReport;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

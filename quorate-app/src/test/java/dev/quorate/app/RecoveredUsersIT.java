@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.app.cluster.JavaCommand;
-import dev.quorate.node.directory.NodeDirectory;
+import dev.quorate.internal.node.directory.NodeDirectory;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

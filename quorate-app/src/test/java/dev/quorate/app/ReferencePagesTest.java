@@ -1,6 +1,6 @@
 package dev.quorate.app;
 
-import dev.quorate.node.config.SettingKey;
+import dev.quorate.internal.node.config.SettingKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -224,7 +224,8 @@ class ReleasedApiIT {
             List<String> promised =
                     ApiSurface.promised(new ClassFileImporter().importJar(jar), internal);
             assertThat(promised)
-                    .contains("dev.quorate.node.Quorate", "dev.quorate.core.NodeInput$Reach")
+                    .contains(
+                            "dev.quorate.node.Quorate", "dev.quorate.internal.core.NodeInput$Reach")
                     .contains(Relation.class.getName(), MetadataApplier.class.getName())
                     .contains(QuorateClient.class.getName(), EntitySimulation.class.getName())
                     .contains(EntityTable.class.getName());

@@ -2,14 +2,14 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.admin.http.ActionResult;
-import dev.quorate.admin.http.ClusterInfo;
-import dev.quorate.admin.http.NodeReport;
-import dev.quorate.admin.http.NodesDocument;
-import dev.quorate.admin.http.SecurityDocument;
 import dev.quorate.app.cluster.DevLayout;
 import dev.quorate.app.cluster.ReadyFile;
-import dev.quorate.node.config.SettingKey;
+import dev.quorate.internal.admin.http.ActionResult;
+import dev.quorate.internal.admin.http.ClusterInfo;
+import dev.quorate.internal.admin.http.NodeReport;
+import dev.quorate.internal.admin.http.NodesDocument;
+import dev.quorate.internal.admin.http.SecurityDocument;
+import dev.quorate.internal.node.config.SettingKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.ParameterizedType;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.app.cluster.NodeProcess;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.internal.types.ClusterVersion;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -3,10 +3,10 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.admin.http.ProblemsDocument.ListedProblem;
-import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.output.ClusterHealth;
-import dev.quorate.node.health.Problem;
+import dev.quorate.internal.admin.http.ProblemsDocument.ListedProblem;
+import dev.quorate.internal.admin.http.ReportJson;
+import dev.quorate.internal.node.health.Problem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

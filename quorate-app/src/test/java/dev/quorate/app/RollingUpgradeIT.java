@@ -3,9 +3,9 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.node.directory.MembershipFile;
-import dev.quorate.node.directory.NodeDirectory;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.internal.node.directory.MembershipFile;
+import dev.quorate.internal.node.directory.NodeDirectory;
+import dev.quorate.internal.types.ClusterVersion;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.FreePorts;
+import dev.quorate.internal.node.directory.NodeDirectory;
 import dev.quorate.node.Founders;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.directory.NodeDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

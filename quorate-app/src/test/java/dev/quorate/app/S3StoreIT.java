@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.quorate.node.objects.ObjectStore;
+import dev.quorate.internal.backups.objects.ObjectStore;
 import dev.quorate.types.Bytes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

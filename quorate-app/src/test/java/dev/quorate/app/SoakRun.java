@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.app.SoakFaults.Kind;
 import dev.quorate.client.QuorateClient;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.internal.types.ClusterVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

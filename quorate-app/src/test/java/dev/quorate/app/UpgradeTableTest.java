@@ -2,9 +2,9 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.admin.http.UpgradeService.Support;
-import dev.quorate.admin.http.UpgradeService.UpgradeDocument;
 import dev.quorate.app.cli.UpgradeCommand;
+import dev.quorate.internal.admin.http.UpgradeService.Support;
+import dev.quorate.internal.admin.http.UpgradeService.UpgradeDocument;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

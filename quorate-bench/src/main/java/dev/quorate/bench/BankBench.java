@@ -4,7 +4,7 @@ import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.bench.bank.BankLoad;
 import dev.quorate.bench.bank.BankSystem;
 import dev.quorate.bench.bank.BankSystem.Turn;
-import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.internal.storage.files.DurableFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

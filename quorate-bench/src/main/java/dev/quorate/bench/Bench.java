@@ -1,8 +1,8 @@
 package dev.quorate.bench;
 
-import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.bench.BenchResults.Measurement;
+import dev.quorate.internal.admin.http.ReportJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;

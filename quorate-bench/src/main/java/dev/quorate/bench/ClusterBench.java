@@ -2,7 +2,7 @@ package dev.quorate.bench;
 
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
-import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.internal.storage.files.DurableFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

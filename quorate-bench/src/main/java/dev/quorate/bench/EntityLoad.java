@@ -2,9 +2,9 @@ package dev.quorate.bench;
 
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.internal.kv.command.KvWrite;
+import dev.quorate.internal.kv.command.WriteCodec;
 import dev.quorate.kv.KvStateMachines;
-import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.node.Quorate;

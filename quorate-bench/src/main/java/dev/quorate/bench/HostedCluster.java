@@ -1,14 +1,14 @@
 package dev.quorate.bench;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminClient;
-import dev.quorate.admin.http.AdminClient.AdminEndpoint;
-import dev.quorate.admin.http.AdminToken;
-import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.FreePorts;
 import dev.quorate.app.cluster.NodeProcess;
 import dev.quorate.app.cluster.ReadyFile;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminClient;
+import dev.quorate.internal.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.internal.admin.http.AdminToken;
+import dev.quorate.internal.admin.http.NodeReport;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

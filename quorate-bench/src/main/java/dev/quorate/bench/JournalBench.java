@@ -1,11 +1,11 @@
 package dev.quorate.bench;
 
-import dev.quorate.core.ReplicaRecord;
-import dev.quorate.raft.Configuration;
-import dev.quorate.raft.Entry;
-import dev.quorate.storage.FileDisk;
-import dev.quorate.storage.Journal;
-import dev.quorate.storage.JournalOptions;
+import dev.quorate.internal.core.ReplicaRecord;
+import dev.quorate.internal.raft.Configuration;
+import dev.quorate.internal.raft.Entry;
+import dev.quorate.internal.storage.FileDisk;
+import dev.quorate.internal.storage.Journal;
+import dev.quorate.internal.storage.JournalOptions;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;

@@ -1,13 +1,13 @@
 package dev.quorate.bench;
 
-import dev.quorate.transport.BulkFailure;
-import dev.quorate.transport.BulkLinks;
-import dev.quorate.transport.BulkOptions;
-import dev.quorate.transport.ClusterCa;
-import dev.quorate.transport.Links;
-import dev.quorate.transport.LinksOptions;
-import dev.quorate.transport.LiveIdentity;
-import dev.quorate.transport.NodeIdentity;
+import dev.quorate.internal.transport.BulkFailure;
+import dev.quorate.internal.transport.BulkLinks;
+import dev.quorate.internal.transport.BulkOptions;
+import dev.quorate.internal.transport.ClusterCa;
+import dev.quorate.internal.transport.Links;
+import dev.quorate.internal.transport.LinksOptions;
+import dev.quorate.internal.transport.LiveIdentity;
+import dev.quorate.internal.transport.NodeIdentity;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;

@@ -3,7 +3,7 @@ package dev.quorate.bench;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.JavaCommand;
-import dev.quorate.node.config.SettingKey;
+import dev.quorate.internal.node.config.SettingKey;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.quorate.bench;
 
-import dev.quorate.client.resp.RespStream;
-import dev.quorate.client.resp.RespValue;
+import dev.quorate.internal.client.resp.RespStream;
+import dev.quorate.internal.client.resp.RespValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;

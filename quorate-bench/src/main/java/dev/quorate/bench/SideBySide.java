@@ -2,7 +2,7 @@ package dev.quorate.bench;
 
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.bench.BenchResults.Measurement;
-import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.internal.storage.files.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

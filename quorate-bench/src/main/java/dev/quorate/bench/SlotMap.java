@@ -1,8 +1,8 @@
 package dev.quorate.bench;
 
-import dev.quorate.client.resp.RespValue;
-import dev.quorate.client.resp.RespValue.Int;
-import dev.quorate.client.resp.RespValue.Items;
+import dev.quorate.internal.client.resp.RespValue;
+import dev.quorate.internal.client.resp.RespValue.Int;
+import dev.quorate.internal.client.resp.RespValue.Items;
 import dev.quorate.types.KeySlot;
 import java.io.IOException;
 import java.util.Arrays;

@@ -1,15 +1,15 @@
 package dev.quorate.bench;
 
-import dev.quorate.admin.backup.BackupJobs;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.internal.backups.jobs.BackupJobs;
+import dev.quorate.internal.backups.objects.TargetAddress;
+import dev.quorate.internal.metadata.HandOverState;
+import dev.quorate.internal.metadata.StandbyState;
+import dev.quorate.internal.storage.files.DurableFiles;
 import dev.quorate.message.Write;
-import dev.quorate.metadata.HandOverState;
-import dev.quorate.metadata.StandbyState;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.objects.TargetAddress;
 import dev.quorate.sim.TestCluster;
-import dev.quorate.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.bench.PipelinedConnection.Request;
 import dev.quorate.bench.RequestMix.Access;
 import dev.quorate.bench.RespRequest.ReplyReader;
-import dev.quorate.client.resp.RespValue;
+import dev.quorate.internal.client.resp.RespValue;
 import dev.quorate.types.KeySlot;
 import java.io.BufferedReader;
 import java.io.IOException;

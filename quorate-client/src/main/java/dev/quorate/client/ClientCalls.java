@@ -1,13 +1,13 @@
 package dev.quorate.client;
 
-import dev.quorate.client.core.CallEnd;
-import dev.quorate.client.core.ClientCommand;
-import dev.quorate.client.core.ClientCore;
-import dev.quorate.client.core.RetriedCall;
-import dev.quorate.client.resp.RespValue;
-import dev.quorate.client.socket.ClientDriver;
+import dev.quorate.internal.client.core.CallEnd;
+import dev.quorate.internal.client.core.ClientCommand;
+import dev.quorate.internal.client.core.ClientCore;
+import dev.quorate.internal.client.core.RetriedCall;
+import dev.quorate.internal.client.resp.RespValue;
+import dev.quorate.internal.client.socket.ClientDriver;
+import dev.quorate.internal.mapping.JsonSurrogates;
 import dev.quorate.message.FailedWriteException;
-import dev.quorate.message.JsonSurrogates;
 import dev.quorate.message.Message;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.UnknownOutcomeException;

@@ -1,8 +1,8 @@
 package dev.quorate.client;
 
-import dev.quorate.client.core.ClientCommand;
-import dev.quorate.client.core.OnceOption;
-import dev.quorate.client.resp.RespValue;
+import dev.quorate.internal.client.core.ClientCommand;
+import dev.quorate.internal.client.core.OnceOption;
+import dev.quorate.internal.client.resp.RespValue;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
 import dev.quorate.message.Recipient;

@@ -1,6 +1,6 @@
 package dev.quorate.client;
 
-import dev.quorate.client.resp.RespValue;
+import dev.quorate.internal.client.resp.RespValue;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;

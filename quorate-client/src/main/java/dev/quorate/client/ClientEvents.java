@@ -1,7 +1,7 @@
 package dev.quorate.client;
 
-import dev.quorate.client.core.ClientObserver;
-import dev.quorate.client.socket.ClientDriver;
+import dev.quorate.internal.client.core.ClientObserver;
+import dev.quorate.internal.client.socket.ClientDriver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

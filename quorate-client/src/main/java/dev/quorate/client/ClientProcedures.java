@@ -1,7 +1,7 @@
 package dev.quorate.client;
 
-import dev.quorate.client.core.ClientCommand;
-import dev.quorate.client.core.OnceOption;
+import dev.quorate.internal.client.core.ClientCommand;
+import dev.quorate.internal.client.core.OnceOption;
 import dev.quorate.message.Message;
 import java.lang.reflect.Type;
 import java.util.concurrent.CompletableFuture;

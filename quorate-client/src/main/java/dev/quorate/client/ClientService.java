@@ -1,7 +1,7 @@
 package dev.quorate.client;
 
-import dev.quorate.client.core.OnceOption;
-import dev.quorate.client.resp.RespValue;
+import dev.quorate.internal.client.core.OnceOption;
+import dev.quorate.internal.client.resp.RespValue;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,14 +1,14 @@
 package dev.quorate.client;
 
-import dev.quorate.mapping.CompositeKeys;
-import dev.quorate.mapping.JsonMapping;
-import dev.quorate.mapping.MappedClass;
-import dev.quorate.mapping.MappingRules;
-import dev.quorate.mapping.RenamedFields;
-import dev.quorate.mapping.ReportedFields;
-import dev.quorate.mapping.TypeGraph;
-import dev.quorate.mapping.ValueComparison;
-import dev.quorate.message.JsonSurrogates;
+import dev.quorate.internal.mapping.CompositeKeys;
+import dev.quorate.internal.mapping.JsonMapping;
+import dev.quorate.internal.mapping.JsonSurrogates;
+import dev.quorate.internal.mapping.MappedClass;
+import dev.quorate.internal.mapping.MappingRules;
+import dev.quorate.internal.mapping.RenamedFields;
+import dev.quorate.internal.mapping.ReportedFields;
+import dev.quorate.internal.mapping.TypeGraph;
+import dev.quorate.internal.mapping.ValueComparison;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.quorate.client;
 
-import dev.quorate.client.core.CallEnd;
-import dev.quorate.client.core.VersionPoll;
-import dev.quorate.client.resp.RespValue;
-import dev.quorate.lock.EventFutures;
+import dev.quorate.internal.client.core.CallEnd;
+import dev.quorate.internal.client.core.VersionPoll;
+import dev.quorate.internal.client.resp.RespValue;
+import dev.quorate.internal.lock.EventFutures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

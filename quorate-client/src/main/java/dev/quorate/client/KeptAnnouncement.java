@@ -1,8 +1,8 @@
 package dev.quorate.client;
 
-import dev.quorate.client.core.CallEnd;
-import dev.quorate.client.core.KeptClaim;
-import dev.quorate.client.core.SessionClaim;
+import dev.quorate.internal.client.core.CallEnd;
+import dev.quorate.internal.client.core.KeptClaim;
+import dev.quorate.internal.client.core.SessionClaim;
 import java.util.concurrent.CompletableFuture;
 
 /// An announced instance that returns by itself after an outage. The instance of a lost session may

@@ -1,7 +1,7 @@
 package dev.quorate.client;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import dev.quorate.mapping.TypeGraph;
+import dev.quorate.internal.mapping.TypeGraph;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package dev.quorate.client;
 
-import dev.quorate.client.core.CallEnd;
-import dev.quorate.client.core.SessionClaim;
+import dev.quorate.internal.client.core.CallEnd;
+import dev.quorate.internal.client.core.SessionClaim;
+import dev.quorate.internal.lock.EventFutures;
+import dev.quorate.internal.lock.Holders;
 import dev.quorate.lock.Candidacy;
-import dev.quorate.lock.EventFutures;
 import dev.quorate.lock.FencedLock;
-import dev.quorate.lock.Holders;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;

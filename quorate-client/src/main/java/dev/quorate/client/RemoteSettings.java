@@ -1,7 +1,7 @@
 package dev.quorate.client;
 
-import dev.quorate.client.core.ClientCommand;
-import dev.quorate.client.resp.RespValue;
+import dev.quorate.internal.client.core.ClientCommand;
+import dev.quorate.internal.client.resp.RespValue;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package dev.quorate.client;
 
-import dev.quorate.client.core.CallEnd;
-import dev.quorate.client.core.TimedHolder;
-import dev.quorate.client.resp.RespValue;
+import dev.quorate.internal.client.core.CallEnd;
+import dev.quorate.internal.client.core.TimedHolder;
+import dev.quorate.internal.client.resp.RespValue;
 import dev.quorate.lock.TimedLock;
 import java.time.Duration;
 import java.util.Optional;

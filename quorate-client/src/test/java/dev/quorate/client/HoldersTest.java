@@ -2,7 +2,7 @@ package dev.quorate.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.lock.Holders;
+import dev.quorate.internal.lock.Holders;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

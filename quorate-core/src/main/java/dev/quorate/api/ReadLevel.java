@@ -20,7 +20,7 @@ public sealed interface ReadLevel {
     /// Like [Linearizable], but the leader may rely on its lease instead of asking a quorum. This
     /// costs no message, and the answer may be stale if the rates of the nodes' monotonic clocks
     /// differ by more than the stated bound
-    /// ([dev.quorate.raft.RaftConfig.Timing#CLOCK_DRIFT_PERCENT_MAX]).
+    /// ([dev.quorate.internal.raft.RaftConfig.Timing#CLOCK_DRIFT_PERCENT_MAX]).
     record Lease() implements ReadLevel {}
 
     /// Any replica may answer that has applied everything older than `maxMicros`, within the

@@ -1,7 +1,7 @@
 package dev.quorate.api;
 
+import dev.quorate.internal.types.Hash64;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Hash64;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// earlier ones. All come from one thread, unless [StateMachineFactory#mayChangeThreads]. Machines
 /// of different groups may run in parallel.
 ///
-/// Each method may throw [GoneBack]: the machine is then closed and reopened.
+/// Each method may throw [dev.quorate.internal.machine.GoneBack]: the machine is then closed and
+/// reopened.
 ///
 /// Any other exception of a machine or its factory has these effects:
 ///

@@ -9,7 +9,7 @@ import java.util.List;
 ///
 /// Quorate keeps the locks: it holds back commands and queries that concern locked slots. The
 /// machine names these slots, applies the writes of committed transactions, and keeps its own
-/// timers away from locked slots ([LockedSlots]).
+/// timers away from locked slots ([dev.quorate.internal.machine.LockedSlots]).
 public interface TransactionalStateMachine extends ShardedStateMachine {
     /// The slots that a command reads or writes; none if it is about no key, or invalid. Depends on
     /// the command alone.

@@ -1,6 +1,6 @@
 package dev.quorate.api;
 
-import dev.quorate.boundary.UserCode;
+import dev.quorate.internal.boundary.UserCode;
 
 /// A state cannot be written in a form that loads again. The replica continues with the state in
 /// memory; the save or the move that needed the bytes does not happen.

@@ -40,7 +40,7 @@ public record CheckRecord(
     }
 
     /// Adds results that differed at a log time, unless the states were compared in full since.
-    CheckRecord withResults(long stampMicros, List<Mismatch> found) {
+    public CheckRecord withResults(long stampMicros, List<Mismatch> found) {
         return stampMicros <= clearedMicros
                 ? this
                 : new CheckRecord(
@@ -55,7 +55,7 @@ public record CheckRecord(
     ///
     /// @param isRepaired whether all replicas have just copied one state, so that even rows that
     ///   cannot be scanned are equal
-    CheckRecord withStates(Coverage next, List<Mismatch> found, boolean isRepaired) {
+    public CheckRecord withStates(Coverage next, List<Mismatch> found, boolean isRepaired) {
         if (next.stampMicros() <= last.stampMicros()) {
             return this;
         }

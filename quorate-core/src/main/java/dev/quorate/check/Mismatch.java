@@ -1,5 +1,6 @@
 package dev.quorate.check;
 
+import dev.quorate.internal.check.Digests;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ public record Mismatch(Aspect aspect, List<Integer> vshards, List<List<NodeId>> 
     private static final int NAMED_MAX = 8;
 
     /// Compares the digests of replicas.
-    static List<Mismatch> between(SortedMap<NodeId, Digests> replicas) {
+    public static List<Mismatch> between(SortedMap<NodeId, Digests> replicas) {
         Set<Digests.Subject> subjects = new TreeSet<>();
         replicas.values().forEach(digests -> subjects.addAll(digests.sums().keySet()));
         List<Mismatch> found = new ArrayList<>();
@@ -45,7 +46,7 @@ public record Mismatch(Aspect aspect, List<Integer> vshards, List<List<NodeId>> 
     }
 
     /// Both lists as one. Each aspect of a vShard is named once, with its sides in the first list.
-    static List<Mismatch> union(List<Mismatch> first, List<Mismatch> second) {
+    public static List<Mismatch> union(List<Mismatch> first, List<Mismatch> second) {
         record Split(Aspect aspect, List<List<NodeId>> sides) {}
         Map<Digests.Subject, Split> splits = new TreeMap<>();
         for (Mismatch one : Stream.concat(first.stream(), second.stream()).toList()) {

@@ -11,7 +11,7 @@ public record Repair(long id, Member source, Phase phase, String failure) {
     public enum Phase {
         /// The other replicas copy their states to files, and the source becomes the leader.
         COPYING,
-        /// The source appends [CheckEntry.Replace].
+        /// The source appends [dev.quorate.internal.check.CheckEntry.Replace].
         REPLACING,
         /// The other replicas install snapshots; then all are compared.
         VERIFYING,
@@ -31,11 +31,11 @@ public record Repair(long id, Member source, Phase phase, String failure) {
         return phase == Phase.REPLACING || phase == Phase.VERIFYING;
     }
 
-    Repair in(Phase next) {
+    public Repair in(Phase next) {
         return new Repair(id, source, next, "");
     }
 
-    Repair failed(String why) {
+    public Repair failed(String why) {
         return new Repair(id, source, Phase.FAILED, why);
     }
 }

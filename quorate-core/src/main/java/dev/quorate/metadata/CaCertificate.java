@@ -1,7 +1,8 @@
 package dev.quorate.metadata;
 
+import dev.quorate.internal.metadata.Sha256;
+import dev.quorate.internal.types.Checksums;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Checksums;
 
 /// The certificate of an authority that signs node certificates.
 ///

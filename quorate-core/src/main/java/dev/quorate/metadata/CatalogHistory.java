@@ -4,6 +4,7 @@ import static dev.quorate.metadata.MetadataOutcome.Code.EXPIRED;
 import static dev.quorate.metadata.MetadataOutcome.Code.LIMIT_REACHED;
 import static dev.quorate.metadata.MetadataOutcome.Code.STALE;
 
+import dev.quorate.internal.metadata.SortedTable;
 import dev.quorate.metadata.MetadataOutcome.Rejected;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.RequestId;
@@ -225,7 +226,7 @@ public final class CatalogHistory {
     }
 
     /// What counts towards [#BYTES_MAX].
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 }

@@ -1,12 +1,14 @@
 package dev.quorate.metadata;
 
+import dev.quorate.internal.metadata.ClaimSession;
+import dev.quorate.internal.metadata.TimedHold;
+import dev.quorate.internal.types.Unicode;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
-import dev.quorate.types.Unicode;
 import java.util.List;
 
 /// A change of the sessions, claims and timed locks of clients (docs/adr/0085). Late and repeated
-/// copies are harmless. A rejection has the form of a [ClaimRefusal].
+/// copies are harmless. A rejection has the form of a [dev.quorate.internal.metadata.ClaimRefusal].
 ///
 /// @hidden
 public sealed interface ClientChange extends RegistryChange {

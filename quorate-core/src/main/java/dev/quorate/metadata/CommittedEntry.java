@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.internal.metadata.MetadataCodec;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;

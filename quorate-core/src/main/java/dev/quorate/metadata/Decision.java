@@ -1,6 +1,6 @@
 package dev.quorate.metadata;
 
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.internal.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;

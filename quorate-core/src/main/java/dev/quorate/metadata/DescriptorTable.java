@@ -1,7 +1,8 @@
 package dev.quorate.metadata;
 
-import dev.quorate.olddata.PastFeature;
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.internal.metadata.SortedTable;
+import dev.quorate.internal.olddata.PastFeature;
+import dev.quorate.internal.types.ClusterVersion;
 import dev.quorate.types.NodeId;
 import java.util.Comparator;
 import java.util.List;

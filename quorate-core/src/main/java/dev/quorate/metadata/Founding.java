@@ -1,6 +1,7 @@
 package dev.quorate.metadata;
 
-import dev.quorate.metadata.rules.TopologyRules;
+import dev.quorate.internal.metadata.ClusterSettings;
+import dev.quorate.internal.metadata.rules.TopologyRules;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;

@@ -291,7 +291,7 @@ public record GroupInfo(
         }
     }
 
-    static void requireNotNegative(String what, long value) {
+    public static void requireNotNegative(String what, long value) {
         if (value < 0) {
             throw new IllegalArgumentException("negative " + what + ": " + value);
         }

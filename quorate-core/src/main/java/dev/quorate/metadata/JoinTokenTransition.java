@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.internal.metadata.Sha256;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 

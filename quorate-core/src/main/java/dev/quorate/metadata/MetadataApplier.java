@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.internal.metadata.InstallUnsupported;
 import java.util.List;
 
 /// Applies committed entries of group 0 in log order.

@@ -1,5 +1,7 @@
 package dev.quorate.metadata;
 
+import dev.quorate.internal.metadata.ClusterSettings;
+import dev.quorate.internal.metadata.Sha256;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
@@ -48,7 +50,8 @@ public sealed interface MetadataEntry
 
     /// Applies its children in order at one index, all or none.
     ///
-    /// @param entries may contain batches, up to [MetadataCodec#BATCH_DEPTH_MAX] levels
+    /// @param entries may contain batches, up to
+    ///   [dev.quorate.internal.metadata.MetadataCodec#BATCH_DEPTH_MAX] levels
     record Batch(List<MetadataEntry> entries, UnknownFields unknown) implements MetadataEntry {
         public Batch {
             entries = List.copyOf(entries);
@@ -223,7 +226,8 @@ public sealed interface MetadataEntry
         }
     }
 
-    /// Removes the settings that are empty, and the constraints of removed groups ([Leftovers]).
+    /// Removes the settings that are empty, and the constraints of removed groups
+    /// ([dev.quorate.internal.metadata.Leftovers]).
     record DropUnusedSettings(UnknownFields unknown) implements MetadataEntry {
         /// Creates an entry without unknown fields.
         public DropUnusedSettings() {

@@ -1,8 +1,8 @@
 package dev.quorate.metadata;
 
-import dev.quorate.api.CauseWords;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Retry;
+import dev.quorate.internal.machine.CauseWords;
 
 /// The outcome of a committed entry of group 0, for its proposer. The same on every node.
 public sealed interface MetadataOutcome {

@@ -1,7 +1,7 @@
 package dev.quorate.metadata;
 
-import dev.quorate.metadata.codec.MetadataStateCodec;
-import dev.quorate.metadata.rules.MetadataDraft;
+import dev.quorate.internal.metadata.codec.MetadataStateCodec;
+import dev.quorate.internal.metadata.rules.MetadataDraft;
 import dev.quorate.types.Bytes;
 
 /// The state machine of group 0: an immutable state and the deterministic function that applies

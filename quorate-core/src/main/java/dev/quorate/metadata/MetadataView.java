@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.internal.metadata.ClusterSettings;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.util.Collections;
@@ -135,7 +136,7 @@ public record MetadataView(
     }
 
     /// Whether both views are equal except for index and log time.
-    boolean sameFacts(MetadataView other) {
+    public boolean sameFacts(MetadataView other) {
         return at(0, Long.MAX_VALUE).equals(other.at(0, Long.MAX_VALUE));
     }
 

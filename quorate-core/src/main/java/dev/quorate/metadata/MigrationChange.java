@@ -1,8 +1,8 @@
 package dev.quorate.metadata;
 
-import dev.quorate.metadata.codec.MigrationFields;
+import dev.quorate.internal.metadata.codec.MigrationFields;
+import dev.quorate.internal.types.Checksums;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Checksums;
 import java.util.List;
 import java.util.UUID;
 

@@ -1,7 +1,7 @@
 package dev.quorate.metadata;
 
+import dev.quorate.internal.types.ClusterVersion;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package dev.quorate.metadata;
 
+import dev.quorate.internal.metadata.NodeBoot;
+
 /// The time for which a node owns its values in the registry without renewing its claim.
 ///
 /// @param expiresAtMicros log time at which the session may be ended

@@ -4,7 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a node in the cluster. It is changed by commands, not by reachability: an
-/// unreachable node keeps its state. [NodeEdge] lists the allowed transitions.
+/// unreachable node keeps its state. [dev.quorate.internal.metadata.NodeEdge] lists the allowed
+/// transitions.
 public enum NodeState {
     /// Its id is reserved and its key pinned; it has no data yet.
     JOINING(1),

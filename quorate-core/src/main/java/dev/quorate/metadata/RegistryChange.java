@@ -1,5 +1,6 @@
 package dev.quorate.metadata;
 
+import dev.quorate.internal.metadata.NodeBoot;
 import dev.quorate.types.Bytes;
 import org.jspecify.annotations.Nullable;
 

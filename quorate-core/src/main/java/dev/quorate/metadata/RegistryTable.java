@@ -1,6 +1,11 @@
 package dev.quorate.metadata;
 
-import dev.quorate.olddata.PastFeature;
+import dev.quorate.internal.metadata.ClientTable;
+import dev.quorate.internal.metadata.IssuedNumbers;
+import dev.quorate.internal.metadata.QueuedClaim;
+import dev.quorate.internal.metadata.SequenceEntries;
+import dev.quorate.internal.metadata.SortedTable;
+import dev.quorate.internal.olddata.PastFeature;
 import dev.quorate.types.NodeId;
 import java.util.List;
 import java.util.Objects;
@@ -116,7 +121,7 @@ public final class RegistryTable {
     }
 
     /// The used part of a quota.
-    double used(boolean isSequence, int version) {
+    public double used(boolean isSequence, int version) {
         Usage usage = usage(isSequence, version);
         return Math.min(
                 1, Math.max((double) usage.count / VALUES_MAX, (double) usage.bytes / BYTES_MAX));

@@ -3,8 +3,8 @@ package dev.quorate.metadata;
 import dev.quorate.types.NodeId;
 import java.util.SortedMap;
 
-/// A change of the cluster's nodes or of their state; [NodeEdge] lists the allowed state
-/// transitions.
+/// A change of the cluster's nodes or of their state; [dev.quorate.internal.metadata.NodeEdge]
+/// lists the allowed state transitions.
 public sealed interface TopologyChange extends MetadataEntry {
     /// The node that changes.
     NodeId node();

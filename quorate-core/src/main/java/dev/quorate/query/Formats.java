@@ -1,10 +1,10 @@
 package dev.quorate.query;
 
+import dev.quorate.internal.types.Unicode;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.Unicode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;

@@ -9,7 +9,8 @@ import dev.quorate.types.VShardSet;
 /// machine's lane, where it delays the writes of all the lane's groups: that suits small states
 /// only.
 ///
-/// @param <V> the views; for a machine without views, the machine or a [GroupState]
+/// @param <V> the views; for a machine without views, the machine or a
+///   [dev.quorate.internal.views.GroupState]
 /// @param <Q> requests
 /// @param <P> results
 public non-sealed interface GatherOperation<V, Q, P> extends QueryFunction<Q, P> {

@@ -1,7 +1,7 @@
 package dev.quorate.query;
 
+import dev.quorate.internal.types.Hash64;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Hash64;
 import dev.quorate.types.VShardSet;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package dev.quorate.query;
 
-import dev.quorate.api.CauseWords;
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.machine.CauseWords;
 
 /// Ends a query on the node that runs it. The caller gets the same outcome.
 public final class QueryFailure extends RuntimeException {

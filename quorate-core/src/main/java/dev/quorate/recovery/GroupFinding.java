@@ -1,6 +1,8 @@
 package dev.quorate.recovery;
 
-import dev.quorate.raft.Configuration;
+import dev.quorate.internal.raft.Configuration;
+import dev.quorate.internal.recovery.SurvivingReplica;
+import dev.quorate.internal.recovery.Survivors;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.ReplicaId;
 import java.util.Comparator;
@@ -74,7 +76,7 @@ public record GroupFinding(
 
     /// Whether the survivors can elect this replica in the ordinary way: a majority votes for it,
     /// because its log is at least as advanced as theirs.
-    static boolean isElectable(SurvivingReplica one, List<SurvivingReplica> survivors) {
+    public static boolean isElectable(SurvivingReplica one, List<SurvivingReplica> survivors) {
         Predicate<ReplicaId> votes =
                 id ->
                         survivors.stream()

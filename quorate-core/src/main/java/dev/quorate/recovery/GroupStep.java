@@ -1,7 +1,7 @@
 package dev.quorate.recovery;
 
-import dev.quorate.raft.Configuration;
-import dev.quorate.raft.Entry;
+import dev.quorate.internal.raft.Configuration;
+import dev.quorate.internal.raft.Entry;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;

@@ -1,6 +1,6 @@
 package dev.quorate.recovery;
 
-import dev.quorate.raft.Entry;
+import dev.quorate.internal.raft.Entry;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.util.Collections;

@@ -1,5 +1,7 @@
 package dev.quorate.recovery;
 
+import dev.quorate.internal.recovery.RecoveryPlanner;
+import dev.quorate.internal.recovery.Survivors;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;

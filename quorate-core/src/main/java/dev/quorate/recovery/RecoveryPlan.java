@@ -1,12 +1,14 @@
 package dev.quorate.recovery;
 
+import dev.quorate.internal.metadata.MetadataCodec;
+import dev.quorate.internal.raft.Configuration;
+import dev.quorate.internal.recovery.NodeRemoval;
+import dev.quorate.internal.recovery.SurvivingReplica;
 import dev.quorate.metadata.GroupInfo;
-import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataState;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
-import dev.quorate.raft.Configuration;
 import dev.quorate.recovery.GroupFinding.State;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -50,7 +52,7 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
         return of(metadata, nodes, survivors, INDEX_GAP);
     }
 
-    static RecoveryPlan of(
+    public static RecoveryPlan of(
             MetadataState metadata,
             List<NodeId> nodes,
             List<SurvivingReplica> survivors,
@@ -241,7 +243,7 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
     }
 
     /// The group's surviving replicas, without those that it has removed: their ids are spent.
-    static List<SurvivingReplica> of(GroupInfo info, List<SurvivingReplica> survivors) {
+    public static List<SurvivingReplica> of(GroupInfo info, List<SurvivingReplica> survivors) {
         return survivors.stream()
                 .filter(one ->
                         one.group().equals(info.id()) && !info.isGone(one.member().replica()))
@@ -249,7 +251,7 @@ public record RecoveryPlan(List<GroupFinding> findings, List<NodeId> lost, List<
     }
 
     /// A term that no replica of the group has used.
-    static long unusedTerm(List<SurvivingReplica> survivors) {
+    public static long unusedTerm(List<SurvivingReplica> survivors) {
         return TERM_GAP
                 + survivors.stream()
                         .mapToLong(one ->

@@ -11,7 +11,7 @@ public final class RecoveryRefused extends RuntimeException {
         super(sentence);
     }
 
-    static RecoveryRefused installing(GroupId group) {
+    public static RecoveryRefused installing(GroupId group) {
         return new RecoveryRefused(
                 group
                         + " was installing a snapshot: start the surviving nodes for a minute, so"

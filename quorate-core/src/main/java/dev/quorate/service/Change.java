@@ -1,5 +1,6 @@
 package dev.quorate.service;
 
+import dev.quorate.internal.service.ChangeReport;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -16,15 +17,15 @@ public record Change(long index, long stampMicros, Bytes key, Bytes content) {
     private static final int OVERHEAD_BYTES = 64;
 
     /// Approximate memory.
-    int bytes() {
+    public int bytes() {
         return OVERHEAD_BYTES + key.length() + content.length();
     }
 
-    static void writeOptional(@Nullable Change change, BytesWriter out) {
+    public static void writeOptional(@Nullable Change change, BytesWriter out) {
         ChangeReport.write(change == null ? List.of() : List.of(change), out);
     }
 
-    static @Nullable Change readOptional(BytesReader in) {
+    public static @Nullable Change readOptional(BytesReader in) {
         List<Change> one = ChangeReport.read(in);
         return one.isEmpty() ? null : one.getFirst();
     }

@@ -2,8 +2,9 @@ package dev.quorate.service;
 
 import dev.quorate.api.StateMachine.SnapshotReader;
 import dev.quorate.api.StateMachine.SnapshotWriter;
+import dev.quorate.internal.service.StateStreams;
+import dev.quorate.internal.types.Hash64;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Hash64;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -83,9 +84,10 @@ public interface Codec<T extends @Nullable Object> {
         return this;
     }
 
-    /// The same format without silent losses: `decode` throws [UnknownField] instead of dropping a
-    /// field that a newer program has filled. Services use it from cluster version 5 on. Use it for
-    /// other values that are read, changed and written back, such as those of the catalog.
+    /// The same format without silent losses: `decode` throws
+    /// [dev.quorate.internal.service.UnknownField] instead of dropping a field that a newer program
+    /// has filled. Services use it from cluster version 5 on. Use it for other values that are
+    /// read, changed and written back, such as those of the catalog.
     default Codec<T> strict() {
         return this;
     }

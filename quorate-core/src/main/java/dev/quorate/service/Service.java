@@ -1,7 +1,9 @@
 package dev.quorate.service;
 
+import dev.quorate.internal.service.HostedService;
+import dev.quorate.internal.service.TypedState;
+import dev.quorate.internal.types.Unicode;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Unicode;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -106,11 +108,11 @@ public final class Service<C, Q extends @Nullable Object, A extends @Nullable Ob
     }
 
     /// The empty state of a group.
-    HostedService create() {
+    public HostedService create() {
         return new HostedService(newState());
     }
 
-    TypedState<?, ?, ?, ?> newState() {
+    public TypedState<?, ?, ?, ?> newState() {
         return create.get();
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.service;
 
+import dev.quorate.internal.service.EventKind;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -16,7 +17,7 @@ public record ServiceChange<C, A extends @Nullable Object>(
         String key, C command, A answer, long index, long stampMicros)
         implements ServiceEvent<C, A> {
     /// Encodes the content of a [Change].
-    static Bytes encode(Bytes command, Bytes answer) {
+    public static Bytes encode(Bytes command, Bytes answer) {
         return new BytesWriter().bytes(command).bytes(answer).finish();
     }
 

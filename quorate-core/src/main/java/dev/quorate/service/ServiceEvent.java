@@ -1,5 +1,6 @@
 package dev.quorate.service;
 
+import dev.quorate.internal.service.EventKind;
 import dev.quorate.types.VShardId;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,10 @@ package dev.quorate.service;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.internal.service.DataVersion;
+import dev.quorate.internal.service.ServiceHost;
+import dev.quorate.internal.service.ServiceMachine;
+import dev.quorate.internal.service.ServiceRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.MalformedBytes;

@@ -69,7 +69,7 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /// The eight bytes from `position` on, as a big-endian number.
-    long longAt(int position) {
+    public long longAt(int position) {
         return (long) LONG.get(content, position);
     }
 

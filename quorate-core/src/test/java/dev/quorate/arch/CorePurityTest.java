@@ -1,7 +1,6 @@
 package dev.quorate.arch;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -39,12 +38,11 @@ class CorePurityTest {
             swim:
             relay:
             api: boundary
-            service: api boundary effect
             effect: api
             metadata: api
             shard: api
             transaction: api effect
-            query: api service
+            views: api
             read: api transaction
             check: api metadata raft
             placement: metadata
@@ -52,11 +50,10 @@ class CorePurityTest {
             coordination: api metadata
             feed: metadata
             session: api check effect raft read shard transaction
-            gather: api query service
             wire: api check metadata placement raft swim transaction
             core: api check effect metadata placement raft read session shard swim transaction wire
             backup: api metadata read session shard
-            lane: api backup boundary check core effect gather query raft read session shard transaction
+            lane: api backup boundary check core effect raft read session shard transaction views
             recovery: api backup core metadata raft session shard transaction
             """;
 
@@ -104,7 +101,13 @@ class CorePurityTest {
 
     @Test
     void packagesFormNoCycle() {
-        slices().matching("dev.quorate.(*)..").should().beFreeOfCycles().check(CORE);
+        Set<String> earlier = new TreeSet<>();
+        LAYERS.lines()
+                .map(line -> List.of(line.split(":? +|:$")))
+                .forEach(words -> {
+                    earlier.add(words.getFirst());
+                    assertThat(earlier).containsAll(words);
+                });
     }
 
     @Test
@@ -128,7 +131,11 @@ class CorePurityTest {
         assertThat(violations).isEmpty();
     }
 
+    /// A package of the API and its internal one are one layer.
     private static String layerOf(JavaClass type) {
-        return type.getName().split("\\.", -1)[2];
+        return type.getName()
+                .replace(".internal.machine.", ".api.")
+                .replace(".internal.", ".")
+                .split("\\.", -1)[2];
     }
 }

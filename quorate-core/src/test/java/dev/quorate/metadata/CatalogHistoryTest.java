@@ -1,10 +1,12 @@
 package dev.quorate.metadata;
 
-import static dev.quorate.metadata.Samples.appliedAt;
-import static dev.quorate.metadata.Samples.codeAt;
-import static dev.quorate.metadata.Samples.ddl;
+import static dev.quorate.internal.metadata.Samples.appliedAt;
+import static dev.quorate.internal.metadata.Samples.codeAt;
+import static dev.quorate.internal.metadata.Samples.ddl;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.internal.metadata.MetadataCodec;
+import dev.quorate.internal.metadata.Samples;
 import dev.quorate.metadata.CatalogEntry.Checkpoint;
 import dev.quorate.metadata.CatalogEntry.Once;
 import dev.quorate.metadata.MetadataEntry.ClusterVersionBump;

@@ -1,19 +1,21 @@
 package dev.quorate.metadata;
 
-import static dev.quorate.metadata.Samples.CLUSTER;
-import static dev.quorate.metadata.Samples.applied;
-import static dev.quorate.metadata.Samples.founded;
-import static dev.quorate.metadata.Samples.g;
-import static dev.quorate.metadata.Samples.group;
-import static dev.quorate.metadata.Samples.n;
-import static dev.quorate.metadata.Samples.node;
-import static dev.quorate.metadata.Samples.nodes;
-import static dev.quorate.metadata.Samples.outcome;
-import static dev.quorate.metadata.Samples.pin;
-import static dev.quorate.metadata.Samples.v;
+import static dev.quorate.internal.metadata.Samples.CLUSTER;
+import static dev.quorate.internal.metadata.Samples.applied;
+import static dev.quorate.internal.metadata.Samples.founded;
+import static dev.quorate.internal.metadata.Samples.g;
+import static dev.quorate.internal.metadata.Samples.group;
+import static dev.quorate.internal.metadata.Samples.n;
+import static dev.quorate.internal.metadata.Samples.node;
+import static dev.quorate.internal.metadata.Samples.nodes;
+import static dev.quorate.internal.metadata.Samples.outcome;
+import static dev.quorate.internal.metadata.Samples.pin;
+import static dev.quorate.internal.metadata.Samples.v;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.internal.metadata.ClusterSettings;
+import dev.quorate.internal.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataOutcome.Code;
 import dev.quorate.metadata.MetadataOutcome.Rejected;
 import dev.quorate.types.ClusterId;

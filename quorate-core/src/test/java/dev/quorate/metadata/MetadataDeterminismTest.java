@@ -1,9 +1,15 @@
 package dev.quorate.metadata;
 
-import static dev.quorate.metadata.Samples.nodes;
+import static dev.quorate.internal.metadata.Samples.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.metadata.codec.EntryKind;
+import dev.quorate.internal.metadata.CacheApplier;
+import dev.quorate.internal.metadata.MetadataCache;
+import dev.quorate.internal.metadata.MetadataCodec;
+import dev.quorate.internal.metadata.MetadataListener;
+import dev.quorate.internal.metadata.RandomEntries;
+import dev.quorate.internal.metadata.Samples;
+import dev.quorate.internal.metadata.codec.EntryKind;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -2,14 +2,15 @@ package dev.quorate.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.ReplicaRecord;
-import dev.quorate.core.StoredReplica;
-import dev.quorate.raft.Configuration;
-import dev.quorate.raft.Entry;
-import dev.quorate.raft.HardState;
-import dev.quorate.raft.Restored;
-import dev.quorate.raft.Restored.Configured;
-import dev.quorate.raft.Restored.TermStart;
+import dev.quorate.internal.core.ReplicaRecord;
+import dev.quorate.internal.core.StoredReplica;
+import dev.quorate.internal.raft.Configuration;
+import dev.quorate.internal.raft.Entry;
+import dev.quorate.internal.raft.HardState;
+import dev.quorate.internal.raft.Restored;
+import dev.quorate.internal.raft.Restored.Configured;
+import dev.quorate.internal.raft.Restored.TermStart;
+import dev.quorate.internal.recovery.SurvivingReplica;
 import dev.quorate.recovery.GroupFinding.State;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;

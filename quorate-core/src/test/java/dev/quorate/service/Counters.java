@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /// A service with a number per key. Queries ask for a number of at least `query`, and wait for it.
 public class Counters implements MovableState<Long, Long, Long, Map<String, Long>> {
-    static final Codec<Long> NUMBER =
+    public static final Codec<Long> NUMBER =
             new Codec<>() {
                 @Override
                 public Bytes encode(Long value) {
@@ -21,7 +21,7 @@ public class Counters implements MovableState<Long, Long, Long, Map<String, Long
                 }
             };
 
-    static final Codec<Map<String, Long>> TABLE =
+    public static final Codec<Map<String, Long>> TABLE =
             new Codec<>() {
                 @Override
                 public Bytes encode(Map<String, Long> value) {
@@ -43,9 +43,9 @@ public class Counters implements MovableState<Long, Long, Long, Map<String, Long
                 }
             };
 
-    final Map<String, Long> counts = new TreeMap<>();
+    public final Map<String, Long> counts = new TreeMap<>();
 
-    Counters() {}
+    public Counters() {}
 
     /// The service under a name.
     public static Service<Long, Long, Long> named(String name) {

@@ -1,12 +1,13 @@
 package dev.quorate.service;
 
-import dev.quorate.types.ClusterVersion;
+import dev.quorate.internal.service.DataVersion;
+import dev.quorate.internal.types.ClusterVersion;
 
 /// The values of [DataVersion] in the logs of each cluster version from 4 on.
-final class OldFields {
+public final class OldFields {
     private OldFields() {}
 
-    static int of(int serviceVersion, int clusterVersion) {
+    public static int of(int serviceVersion, int clusterVersion) {
         return switch (clusterVersion) {
             case ClusterVersion.V4 -> serviceVersion;
             case ClusterVersion.V5 -> serviceVersion | 0x4000_0000;

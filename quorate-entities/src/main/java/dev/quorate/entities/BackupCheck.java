@@ -1,15 +1,15 @@
 package dev.quorate.entities;
 
-import dev.quorate.backup.BackupManifest;
-import dev.quorate.entities.machine.HostedEntities;
-import dev.quorate.entities.machine.TestedValues;
 import dev.quorate.entity.Tasks;
-import dev.quorate.node.archive.BackupCatalog;
-import dev.quorate.node.archive.StoredBackup;
-import dev.quorate.node.call.ProgramSchemas;
-import dev.quorate.node.objects.DirectoryStore;
-import dev.quorate.node.objects.Keyring;
-import dev.quorate.read.ExportRequest;
+import dev.quorate.internal.backup.BackupManifest;
+import dev.quorate.internal.backups.archive.BackupCatalog;
+import dev.quorate.internal.backups.archive.StoredBackup;
+import dev.quorate.internal.backups.objects.DirectoryStore;
+import dev.quorate.internal.backups.objects.Keyring;
+import dev.quorate.internal.entities.HostedEntities;
+import dev.quorate.internal.entities.TestedValues;
+import dev.quorate.internal.node.call.ProgramSchemas;
+import dev.quorate.internal.read.ExportRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.io.IOException;

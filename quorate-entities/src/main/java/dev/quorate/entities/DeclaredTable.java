@@ -1,7 +1,7 @@
 package dev.quorate.entities;
 
-import dev.quorate.entities.machine.TableHost;
-import dev.quorate.entity.EntityType;
+import dev.quorate.internal.entities.TableHost;
+import dev.quorate.internal.entity.EntityType;
 import java.util.List;
 import java.util.Map;
 

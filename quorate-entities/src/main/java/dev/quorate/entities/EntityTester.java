@@ -1,19 +1,19 @@
 package dev.quorate.entities;
 
-import dev.quorate.boundary.UserCode;
-import dev.quorate.entities.machine.TestedOutbox;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityView;
-import dev.quorate.entity.LogTime;
 import dev.quorate.entity.Tasks;
-import dev.quorate.entity.wire.EntityResult;
-import dev.quorate.entity.wire.OutboxItem;
+import dev.quorate.internal.backups.objects.Keyring;
+import dev.quorate.internal.boundary.UserCode;
+import dev.quorate.internal.entities.TestedOutbox;
+import dev.quorate.internal.entity.LogTime;
+import dev.quorate.internal.entity.wire.EntityResult;
+import dev.quorate.internal.entity.wire.OutboxItem;
+import dev.quorate.internal.node.call.EntityCall;
 import dev.quorate.message.Message;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
-import dev.quorate.node.call.EntityCall;
-import dev.quorate.node.objects.Keyring;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

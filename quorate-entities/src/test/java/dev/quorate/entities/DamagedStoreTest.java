@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Sorted;
+import dev.quorate.internal.node.health.Problem;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.health.Problem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

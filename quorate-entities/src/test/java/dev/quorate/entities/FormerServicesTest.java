@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.entity.Entity;
+import dev.quorate.internal.node.directory.NodeDirectory;
 import dev.quorate.node.Founders;
 import dev.quorate.node.Json;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceCommand;

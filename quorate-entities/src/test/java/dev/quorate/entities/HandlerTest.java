@@ -10,7 +10,7 @@ import dev.quorate.entity.EntityException.Kind;
 import dev.quorate.entity.EntityHandle;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.entity.Sorted;
-import dev.quorate.kv.keyspace.CollectionStamps;
+import dev.quorate.internal.rows.keyspace.CollectionStamps;
 import dev.quorate.message.Read;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;

@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Tasks;
-import dev.quorate.entity.wire.OutboxReport;
+import dev.quorate.internal.entity.wire.OutboxReport;
+import dev.quorate.internal.node.EntityClient;
+import dev.quorate.internal.node.call.ProgramSchemas;
 import dev.quorate.message.Write;
-import dev.quorate.node.EntityClient;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.call.ProgramSchemas;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,5 @@
-/// The store, entities and clients in the simulator. This package has the entry points: the test
-/// kit [EntitySimulation] and the scenarios. Their parts are below it, by subject.
-@Internal
+/// The test kit for entities: [dev.quorate.kvsim.EntitySimulation].
 @NullMarked
 package dev.quorate.kvsim;
 
-import dev.quorate.types.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,23 +3,22 @@ package dev.quorate.kv;
 import dev.quorate.api.ReserveUser;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
-import dev.quorate.kv.engine.Engine;
-import dev.quorate.kv.engine.MemoryEngine;
-import dev.quorate.kv.engine.RocksEngine;
-import dev.quorate.kv.engine.RocksMemory;
-import dev.quorate.kv.keyspace.Keyspace;
-import dev.quorate.kv.machine.RowHost;
-import dev.quorate.kv.machine.RowProgram;
-import dev.quorate.kv.machine.RowStorage;
-import dev.quorate.kv.route.KeyCount;
-import dev.quorate.kv.state.DataRequests;
-import dev.quorate.kv.state.GrowingWrites;
-import dev.quorate.kv.state.KvStateMachine;
-import dev.quorate.kv.state.RedisProgram;
-import dev.quorate.kv.transaction.KeyLookup;
+import dev.quorate.internal.kv.route.KeyCount;
+import dev.quorate.internal.kv.state.DataRequests;
+import dev.quorate.internal.kv.state.GrowingWrites;
+import dev.quorate.internal.kv.state.KvStateMachine;
+import dev.quorate.internal.kv.state.RedisProgram;
+import dev.quorate.internal.kv.transaction.KeyLookup;
+import dev.quorate.internal.rows.engine.Engine;
+import dev.quorate.internal.rows.engine.MemoryEngine;
+import dev.quorate.internal.rows.engine.RocksEngine;
+import dev.quorate.internal.rows.engine.RocksMemory;
+import dev.quorate.internal.rows.keyspace.Keyspace;
+import dev.quorate.internal.rows.machine.RowHost;
+import dev.quorate.internal.rows.machine.RowProgram;
+import dev.quorate.internal.rows.machine.RowStorage;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.QueryProvider;
-import dev.quorate.storage.Disk;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
@@ -43,7 +42,7 @@ public final class KvStateMachines
     /// Keeps state in RocksDB, in `directory`, which no other process may use. RocksDB takes 256
     /// MiB of memory beside the heap.
     ///
-    /// @throws dev.quorate.kv.engine.EngineFailure if the store cannot be opened
+    /// @throws dev.quorate.internal.rows.engine.EngineFailure if the store cannot be opened
     public static KvStateMachines rocks(Path directory) {
         return new KvStateMachines(RowStorage.of(RocksEngine.open(directory)));
     }

@@ -1,10 +1,5 @@
-/// The bundled key–value store: a state machine on RocksDB and a listener for the Redis Cluster
-/// protocol. Uses only the embedding API, like any other application.
-///
-/// Start with [dev.quorate.kv.KvServer].
-@Internal
+/// The state machines of the Redis store, and watches of its keys.
 @NullMarked
 package dev.quorate.kv;
 
-import dev.quorate.types.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,12 +3,12 @@ package dev.quorate.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.kv.command.Expiry;
+import dev.quorate.internal.kv.command.Expiry;
+import dev.quorate.internal.kv.command.KvWrite;
+import dev.quorate.internal.kv.command.KvWrite.Answer;
+import dev.quorate.internal.kv.command.KvWrite.Condition;
+import dev.quorate.internal.kv.command.WriteCodec;
 import dev.quorate.kv.command.KeyChange;
-import dev.quorate.kv.command.KvWrite;
-import dev.quorate.kv.command.KvWrite.Answer;
-import dev.quorate.kv.command.KvWrite.Condition;
-import dev.quorate.kv.command.WriteCodec;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.Watch;
 import dev.quorate.types.Bytes;

@@ -1,10 +1,10 @@
 package dev.quorate.listener;
 
-import dev.quorate.listener.client.ClientRegistry;
-import dev.quorate.listener.client.ListenerOptions;
-import dev.quorate.listener.server.ClientInitializer;
-import dev.quorate.listener.server.ListenerServer;
-import dev.quorate.listener.server.ListenerSettings;
+import dev.quorate.internal.listener.client.ClientRegistry;
+import dev.quorate.internal.listener.client.ListenerOptions;
+import dev.quorate.internal.listener.server.ClientInitializer;
+import dev.quorate.internal.listener.server.ListenerServer;
+import dev.quorate.internal.listener.server.ListenerSettings;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.config.ConfigRefused;
 import java.io.IOException;

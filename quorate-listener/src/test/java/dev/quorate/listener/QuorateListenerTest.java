@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.listener.client.SharedPassword;
-import dev.quorate.listener.request.AccessRules;
+import dev.quorate.internal.backups.archive.SavedUsers;
+import dev.quorate.internal.listener.client.SharedPassword;
+import dev.quorate.internal.listener.request.AccessRules;
 import dev.quorate.node.Founders;
 import dev.quorate.node.Json;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.archive.SavedUsers;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceCommand;
 import dev.quorate.service.ServiceState;

@@ -1,5 +1,10 @@
 package dev.quorate.entity;
 
+import dev.quorate.internal.entity.Backfill;
+import dev.quorate.internal.entity.EntityFormats;
+import dev.quorate.internal.entity.EntityType;
+import dev.quorate.internal.entity.OrderedKeys;
+import dev.quorate.internal.entity.StoredType;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;

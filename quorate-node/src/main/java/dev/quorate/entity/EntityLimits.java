@@ -1,7 +1,7 @@
 package dev.quorate.entity;
 
-import dev.quorate.node.json.InputLimits;
-import dev.quorate.types.Limits;
+import dev.quorate.internal.json.InputLimits;
+import dev.quorate.internal.types.Limits;
 import java.time.Duration;
 
 /// The limits of entities. They count bytes, and never time, so all replicas agree (rule K5).

@@ -1,11 +1,15 @@
 package dev.quorate.entity;
 
+import dev.quorate.internal.entity.EntityFormats;
+import dev.quorate.internal.entity.EntityType;
+import dev.quorate.internal.entity.LogTime;
+import dev.quorate.internal.entity.StoredType;
+import dev.quorate.internal.service.DetachedKey;
 import dev.quorate.message.Read;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
 import dev.quorate.service.Codec;
 import dev.quorate.service.CommandRefused;
-import dev.quorate.service.DetachedKey;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceCommand;
 import dev.quorate.types.Bytes;

@@ -1,5 +1,7 @@
 package dev.quorate.entity;
 
+import dev.quorate.internal.entity.EntityType;
+import dev.quorate.internal.entity.TaskDefinition;
 import dev.quorate.message.Write;
 import java.time.Duration;
 import java.util.Collections;

@@ -17,8 +17,8 @@ public interface Cluster {
     /// last [#view] that the caller got.
     Map<NodeId, String> addresses(String purpose);
 
-    /// The [dev.quorate.types.ClusterVersion] as far as this node has applied group 0. It only
-    /// rises, so an entry of this version may be proposed at any later time.
+    /// The [dev.quorate.internal.types.ClusterVersion] as far as this node has applied group 0. It
+    /// only rises, so an entry of this version may be proposed at any later time.
     int version();
 
     /// Why writes that add data to a vShard are refused for lack of disk space, as a sentence; null

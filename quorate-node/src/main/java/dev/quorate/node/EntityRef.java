@@ -6,22 +6,25 @@ import dev.quorate.api.UnknownCommand;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityEvent;
 import dev.quorate.entity.EntityException;
-import dev.quorate.entity.wire.EntityRequest;
-import dev.quorate.entity.wire.EntityResult;
-import dev.quorate.entity.wire.EventContent;
+import dev.quorate.internal.entity.wire.EntityRequest;
+import dev.quorate.internal.entity.wire.EntityResult;
+import dev.quorate.internal.entity.wire.EventContent;
+import dev.quorate.internal.node.EntityClient;
+import dev.quorate.internal.node.GivingUp;
+import dev.quorate.internal.node.Scheduler;
+import dev.quorate.internal.node.boundary.HandlerScope;
+import dev.quorate.internal.node.call.EntityCall;
+import dev.quorate.internal.node.call.Outcomes;
+import dev.quorate.internal.session.SessionKey;
+import dev.quorate.internal.types.ClusterFeature;
+import dev.quorate.internal.types.Hash64;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
 import dev.quorate.message.Recipient;
 import dev.quorate.message.UnreadableReplyException;
-import dev.quorate.node.boundary.HandlerScope;
-import dev.quorate.node.call.EntityCall;
-import dev.quorate.node.call.Outcomes;
 import dev.quorate.service.Change;
-import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterFeature;
-import dev.quorate.types.Hash64;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
@@ -63,7 +66,12 @@ public final class EntityRef implements Recipient {
     /// @param position includes all changes that the reply includes: a watch continues from here
     public record Reading<R extends @Nullable Object>(R reply, Watch.Position position) {}
 
-    EntityRef(EntityClient client, Entity<?> type, String key, Options options) {
+    /// For the other modules of Quorate.
+    public EntityRef(EntityClient client, Entity<?> type, String key) {
+        this(client, type, key, Options.DEFAULT);
+    }
+
+    private EntityRef(EntityClient client, Entity<?> type, String key, Options options) {
         this.client = client;
         this.type = type;
         this.key = key;

@@ -1,11 +1,11 @@
 package dev.quorate.node;
 
 import dev.quorate.entity.Entity;
-import dev.quorate.entity.wire.EntityResult;
+import dev.quorate.internal.entity.wire.EntityResult;
+import dev.quorate.internal.node.boundary.HandlerScope;
+import dev.quorate.internal.node.call.ClientNode;
+import dev.quorate.internal.node.call.EntityCall;
 import dev.quorate.message.Read;
-import dev.quorate.node.boundary.HandlerScope;
-import dev.quorate.node.call.ClientNode;
-import dev.quorate.node.call.EntityCall;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -16,7 +16,7 @@ public final class EntitySet {
     private final Entity<?> type;
     private final Queries queries;
 
-    EntitySet(ClientNode node, Entity<?> type, Queries queries) {
+    public EntitySet(ClientNode node, Entity<?> type, Queries queries) {
         this.node = node;
         this.type = type;
         this.queries = queries;

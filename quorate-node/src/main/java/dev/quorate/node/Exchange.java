@@ -1,7 +1,7 @@
 package dev.quorate.node;
 
-import dev.quorate.gather.QueryReply;
-import dev.quorate.node.query.RunningQuery;
+import dev.quorate.internal.gather.QueryReply;
+import dev.quorate.internal.node.query.RunningQuery;
 import java.util.List;
 
 /// The output of a round of a [Job]. It stays on the nodes that have computed it, in memory or in

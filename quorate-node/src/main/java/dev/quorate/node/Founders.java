@@ -1,27 +1,27 @@
 package dev.quorate.node;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.internal.metadata.MetadataCodec;
+import dev.quorate.internal.node.address.Addresses;
+import dev.quorate.internal.node.call.EntityHost;
+import dev.quorate.internal.node.config.SettingKey;
+import dev.quorate.internal.node.directory.FoundingTicket;
+import dev.quorate.internal.node.directory.KnownPeer;
+import dev.quorate.internal.node.directory.MembershipFile;
+import dev.quorate.internal.node.directory.NodeDirectory;
+import dev.quorate.internal.placement.ReplicationFactor;
+import dev.quorate.internal.transport.Certified;
+import dev.quorate.internal.transport.ClusterCa;
+import dev.quorate.internal.transport.IssuerStore;
+import dev.quorate.internal.transport.NodeIdentity;
 import dev.quorate.metadata.CaCertificate;
 import dev.quorate.metadata.Founding;
-import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.NodeState;
 import dev.quorate.metadata.UnknownFields;
-import dev.quorate.node.address.Addresses;
-import dev.quorate.node.call.EntityHost;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.config.SettingKey;
-import dev.quorate.node.directory.FoundingTicket;
-import dev.quorate.node.directory.KnownPeer;
-import dev.quorate.node.directory.MembershipFile;
-import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
-import dev.quorate.placement.ReplicationFactor;
-import dev.quorate.transport.Certified;
-import dev.quorate.transport.ClusterCa;
-import dev.quorate.transport.IssuerStore;
-import dev.quorate.transport.NodeIdentity;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.Member;
@@ -113,13 +113,13 @@ public final class Founders {
     }
 
     /// Whether a node with this program and configuration founds a compact cluster (rule G8).
-    static boolean prefersCompact(QuorateConfig config, StateMachineFactory machines) {
+    public static boolean prefersCompact(QuorateConfig config, StateMachineFactory machines) {
         return machines instanceof EntityHost.Unopened entities
                 && entities.hasOnlyEntities()
                 && config.isDefault(SettingKey.CLUSTER_GROUPS);
     }
 
-    static ClusterId prepare(Plan plan, boolean isCompact) throws IOException {
+    public static ClusterId prepare(Plan plan, boolean isCompact) throws IOException {
         requireBlank(plan.founders());
         plan.founders().forEach(Founders::checkSettings);
         ClusterId cluster = newClusterId();

@@ -1,12 +1,13 @@
 package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.node.boundary.NodeBoundary;
-import dev.quorate.node.call.RolloutGate;
-import dev.quorate.node.runtime.RequestGateway;
-import dev.quorate.service.ChangesQuery;
-import dev.quorate.service.WatchQuery;
-import dev.quorate.service.WatchRequest;
+import dev.quorate.internal.node.AssembledNode;
+import dev.quorate.internal.node.boundary.NodeBoundary;
+import dev.quorate.internal.node.call.RolloutGate;
+import dev.quorate.internal.node.runtime.RequestGateway;
+import dev.quorate.internal.service.ChangesQuery;
+import dev.quorate.internal.service.WatchQuery;
+import dev.quorate.internal.service.WatchRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package dev.quorate.node;
 
-import dev.quorate.gather.QueryRequest;
-import dev.quorate.node.query.PartitionRows;
-import dev.quorate.node.query.RunningQuery;
+import dev.quorate.internal.gather.QueryRequest;
+import dev.quorate.internal.node.query.PartitionRows;
+import dev.quorate.internal.node.query.RunningQuery;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.MergedIterator;
 import dev.quorate.query.Receipt;

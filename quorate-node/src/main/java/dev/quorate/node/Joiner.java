@@ -1,15 +1,15 @@
 package dev.quorate.node;
 
+import dev.quorate.internal.node.directory.JoinMark;
+import dev.quorate.internal.node.directory.KnownPeer;
+import dev.quorate.internal.node.directory.MembershipFile;
+import dev.quorate.internal.node.directory.NodeDirectory;
+import dev.quorate.internal.transport.EnrolmentReply;
+import dev.quorate.internal.transport.EnrolmentRequest.Announcement;
+import dev.quorate.internal.transport.enrolment.Enrolment;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.directory.JoinMark;
-import dev.quorate.node.directory.KnownPeer;
-import dev.quorate.node.directory.MembershipFile;
-import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
-import dev.quorate.transport.EnrolmentReply;
-import dev.quorate.transport.EnrolmentRequest.Announcement;
 import dev.quorate.transport.JoinToken;
-import dev.quorate.transport.enrolment.Enrolment;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
@@ -70,8 +70,8 @@ public final class Joiner {
     /// at most half a minute per address of the cluster.
     ///
     /// @throws StartRefused if the directory contains something else
-    /// @throws dev.quorate.transport.EnrolmentRefused if the cluster refused; its retry class
-    ///   states whether a retry can succeed
+    /// @throws dev.quorate.internal.transport.EnrolmentRefused if the cluster refused; its retry
+    ///   class states whether a retry can succeed
     /// @throws IOException if the cluster could not be reached, or a file cannot be written
     public static Joined join(Plan plan) throws IOException {
         NodeDirectory directory = new NodeDirectory(plan.directory());

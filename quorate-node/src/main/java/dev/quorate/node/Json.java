@@ -1,7 +1,7 @@
 package dev.quorate.node;
 
-import dev.quorate.node.json.JsonFormats;
-import dev.quorate.node.json.JsonFormats.Use;
+import dev.quorate.internal.json.JsonFormats;
+import dev.quorate.internal.json.JsonFormats.Use;
 import dev.quorate.service.Codec;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceState;

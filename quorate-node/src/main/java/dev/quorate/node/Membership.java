@@ -1,9 +1,13 @@
 package dev.quorate.node;
 
-import dev.quorate.api.CauseWords;
 import dev.quorate.api.Outcome;
-import dev.quorate.metadata.ClusterSettings;
-import dev.quorate.metadata.Majorities;
+import dev.quorate.internal.machine.CauseWords;
+import dev.quorate.internal.metadata.ClusterSettings;
+import dev.quorate.internal.metadata.Majorities;
+import dev.quorate.internal.node.identity.GroupZero;
+import dev.quorate.internal.placement.NodeSteps;
+import dev.quorate.internal.placement.Placement;
+import dev.quorate.internal.placement.ReplicaMoves;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataEntry.DenyNode;
 import dev.quorate.metadata.MetadataView;
@@ -15,10 +19,6 @@ import dev.quorate.metadata.RegistryKey;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.node.ClusterView.Reach;
-import dev.quorate.node.identity.GroupZero;
-import dev.quorate.placement.NodeSteps;
-import dev.quorate.placement.Placement;
-import dev.quorate.placement.ReplicaMoves;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.Member;
@@ -51,7 +51,7 @@ public final class Membership {
     private final GroupZero groupZero;
     private final Supplier<ClusterView> seen;
 
-    Membership(GroupZero groupZero, Supplier<ClusterView> seen) {
+    public Membership(GroupZero groupZero, Supplier<ClusterView> seen) {
         this.groupZero = groupZero;
         this.seen = seen;
     }

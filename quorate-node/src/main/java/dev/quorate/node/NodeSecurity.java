@@ -1,6 +1,6 @@
 package dev.quorate.node;
 
-import dev.quorate.node.identity.ClusterSecurity;
+import dev.quorate.internal.node.identity.ClusterSecurity;
 import dev.quorate.transport.JoinToken;
 import dev.quorate.types.Bytes;
 import java.nio.file.Path;

@@ -1,10 +1,11 @@
 package dev.quorate.node;
 
 import dev.quorate.api.StateMachineFactory;
-import dev.quorate.lock.EventFutures;
+import dev.quorate.internal.lock.EventFutures;
+import dev.quorate.internal.node.NodeStart;
+import dev.quorate.internal.node.formation.FirstStart;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.StartRefused;
-import dev.quorate.node.formation.FirstStart;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package dev.quorate.node;
 
-import dev.quorate.entity.EntityFormats;
+import dev.quorate.internal.entity.EntityFormats;
+import dev.quorate.internal.node.call.Procedure;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
-import dev.quorate.node.call.Procedure;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -72,7 +72,7 @@ public final class Procedures {
         return new Procedures(formats, all);
     }
 
-    Map<String, Procedure> byName() {
+    public Map<String, Procedure> byName() {
         return byName;
     }
 }

@@ -2,18 +2,18 @@ package dev.quorate.node;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.gather.CallEndpoint;
-import dev.quorate.gather.QueryReply;
-import dev.quorate.gather.QueryRequest;
-import dev.quorate.metadata.ClosedState;
-import dev.quorate.node.boundary.HandlerScope;
-import dev.quorate.node.call.BodyScope;
-import dev.quorate.node.call.view.OpenSnapshot;
-import dev.quorate.node.query.BuiltInQueries;
-import dev.quorate.node.query.QueryHost;
-import dev.quorate.node.query.QueryOptions;
-import dev.quorate.node.query.RunningQuery;
-import dev.quorate.node.query.ValidatedOpen;
+import dev.quorate.internal.gather.CallEndpoint;
+import dev.quorate.internal.gather.QueryReply;
+import dev.quorate.internal.gather.QueryRequest;
+import dev.quorate.internal.metadata.ClosedState;
+import dev.quorate.internal.node.boundary.HandlerScope;
+import dev.quorate.internal.node.call.BodyScope;
+import dev.quorate.internal.node.call.view.OpenSnapshot;
+import dev.quorate.internal.node.query.BuiltInQueries;
+import dev.quorate.internal.node.query.QueryHost;
+import dev.quorate.internal.node.query.QueryOptions;
+import dev.quorate.internal.node.query.RunningQuery;
+import dev.quorate.internal.node.query.ValidatedOpen;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.Gathered;
 import dev.quorate.query.NodeOperation;
@@ -73,7 +73,7 @@ public final class Queries {
     private final TransactionClient transactions;
     private final QueryOptions options;
 
-    Queries(QueryHost host, TransactionClient transactions, QueryOptions options) {
+    public Queries(QueryHost host, TransactionClient transactions, QueryOptions options) {
         this.host = host;
         this.transactions = transactions;
         this.options = options;

@@ -1,9 +1,10 @@
 package dev.quorate.node;
 
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.internal.node.AssembledNode;
+import dev.quorate.internal.node.config.SettingKey;
+import dev.quorate.internal.node.directory.NodeDirectory;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.config.SettingKey;
-import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.service.Services;
 import java.nio.file.Path;

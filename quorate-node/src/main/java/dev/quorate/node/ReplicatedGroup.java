@@ -3,8 +3,8 @@ package dev.quorate.node;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.node.runtime.RequestGateway;
-import dev.quorate.read.GroupQuery;
+import dev.quorate.internal.node.runtime.RequestGateway;
+import dev.quorate.internal.read.GroupQuery;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -19,7 +19,7 @@ public final class ReplicatedGroup {
     private final RequestGateway gateway;
     private final GroupId group;
 
-    ReplicatedGroup(RequestGateway gateway, GroupId group) {
+    public ReplicatedGroup(RequestGateway gateway, GroupId group) {
         this.gateway = gateway;
         this.group = group;
     }

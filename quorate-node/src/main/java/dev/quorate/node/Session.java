@@ -4,10 +4,11 @@ import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Applied;
 import dev.quorate.api.Outcome.Unknown;
 import dev.quorate.api.Reach;
-import dev.quorate.node.boundary.HandlerScope;
-import dev.quorate.session.SessionCommand;
-import dev.quorate.session.SessionKey;
-import dev.quorate.session.WriteAttempts;
+import dev.quorate.internal.node.Scheduler;
+import dev.quorate.internal.node.boundary.HandlerScope;
+import dev.quorate.internal.session.SessionCommand;
+import dev.quorate.internal.session.SessionKey;
+import dev.quorate.internal.session.WriteAttempts;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
@@ -66,7 +67,7 @@ public final class Session {
         this(shards, Scheduler.system(), new SecureRandom());
     }
 
-    Session(Shards shards, Scheduler scheduler, RandomGenerator random) {
+    public Session(Shards shards, Scheduler scheduler, RandomGenerator random) {
         this.shards = shards;
         this.scheduler = scheduler;
         clientHigh = random.nextLong();
@@ -115,7 +116,7 @@ public final class Session {
 
     /// Sends one attempt of a client that has chosen the key. A rejection concerns only this
     /// attempt: the client combines the outcomes of all (rule C2).
-    CompletableFuture<Outcome> attempt(
+    public CompletableFuture<Outcome> attempt(
             SessionKey key, VShardId vshard, Bytes command, Duration limit) {
         return send(key, vshard, command, limit, /* isShared= */ false);
     }

@@ -1,11 +1,11 @@
 package dev.quorate.node;
 
+import dev.quorate.internal.node.config.Settings;
+import dev.quorate.internal.storage.files.DurableFiles;
+import dev.quorate.internal.storage.files.DurableFiles.Readers;
+import dev.quorate.internal.types.PrintableText;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.config.Settings;
-import dev.quorate.storage.files.DurableFiles;
-import dev.quorate.storage.files.DurableFiles.Readers;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,12 +3,13 @@ package dev.quorate.node;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.node.call.Outcomes;
+import dev.quorate.internal.node.GivingUp;
+import dev.quorate.internal.node.call.Outcomes;
+import dev.quorate.internal.session.SessionKey;
+import dev.quorate.internal.types.ClusterFeature;
+import dev.quorate.internal.types.Hash64;
 import dev.quorate.query.Receipt;
-import dev.quorate.session.SessionKey;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterFeature;
-import dev.quorate.types.Hash64;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.VShardId;
@@ -48,7 +49,7 @@ public interface Shards {
     /// Replicates a command that is applied once even if it is sent repeatedly. Used by
     /// [#session()].
     ///
-    /// @param payload an encoded [dev.quorate.session.SessionCommand]
+    /// @param payload an encoded [dev.quorate.internal.session.SessionCommand]
     CompletableFuture<Outcome> submitOnce(
             VShardId vshard, Bytes payload, Duration deadline, Reach reach);
 

@@ -1,9 +1,9 @@
 package dev.quorate.node;
 
 import dev.quorate.entity.Entity;
+import dev.quorate.internal.types.Unicode;
 import dev.quorate.message.Message;
 import dev.quorate.service.Service;
-import dev.quorate.types.Unicode;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

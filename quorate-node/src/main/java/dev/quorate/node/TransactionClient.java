@@ -1,14 +1,14 @@
 package dev.quorate.node;
 
-import dev.quorate.node.call.ClientNode;
-import dev.quorate.node.call.body.TransactionCalls;
-import dev.quorate.node.call.view.SnapshotQueue;
+import dev.quorate.internal.node.call.ClientNode;
+import dev.quorate.internal.node.call.body.TransactionCalls;
+import dev.quorate.internal.node.call.view.SnapshotQueue;
+import dev.quorate.internal.types.Hash64;
+import dev.quorate.internal.types.Unicode;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Hash64;
 import dev.quorate.types.RequestId;
 import dev.quorate.types.SlotSet;
-import dev.quorate.types.Unicode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ public final class TransactionClient {
     private final Duration snapshotLimit;
     private final @Nullable Duration kept;
 
-    TransactionClient(ClientNode node) {
+    public TransactionClient(ClientNode node) {
         this(
                 new TransactionCalls(node),
                 new SnapshotQueue(node),

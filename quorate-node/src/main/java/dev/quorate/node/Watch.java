@@ -7,13 +7,14 @@ import dev.quorate.api.Outcome.Retry;
 import dev.quorate.api.Outcome.Unknown;
 import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.lock.EventFutures;
-import dev.quorate.node.boundary.CallbackLoop;
-import dev.quorate.node.boundary.NodeBoundary;
+import dev.quorate.internal.lock.EventFutures;
+import dev.quorate.internal.node.Scheduler;
+import dev.quorate.internal.node.boundary.CallbackLoop;
+import dev.quorate.internal.node.boundary.NodeBoundary;
+import dev.quorate.internal.service.WatchCursor;
+import dev.quorate.internal.service.WatchCursor.Step;
+import dev.quorate.internal.service.WatchRequest;
 import dev.quorate.service.Change;
-import dev.quorate.service.WatchCursor;
-import dev.quorate.service.WatchCursor.Step;
-import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
@@ -80,7 +81,8 @@ public final class Watch implements AutoCloseable {
     /// @param index all changes up to this log index are known
     public record Position(long epoch, long index) {}
 
-    /// Where changes come from: a state machine with a [dev.quorate.service.ChangeHistory].
+    /// Where changes come from: a state machine with a
+    /// [dev.quorate.internal.service.ChangeHistory].
     public interface Source {
         /// Changes when the changes come from another log; 0 while that is unknown.
         default long epoch() {
@@ -88,7 +90,7 @@ public final class Watch implements AutoCloseable {
         }
 
         /// Requests the changes after an index; the answer is an encoded
-        /// [dev.quorate.service.ChangeReport].
+        /// [dev.quorate.internal.service.ChangeReport].
         CompletableFuture<Outcome> after(long index, Replica replica);
 
         /// Whether [#follow] may be called now.
@@ -96,8 +98,8 @@ public final class Watch implements AutoCloseable {
             return false;
         }
 
-        /// Requests changes from a [dev.quorate.service.KeyHistory]; the answer is an encoded
-        /// [dev.quorate.service.WatchReply].
+        /// Requests changes from a [dev.quorate.internal.service.KeyHistory]; the answer is an
+        /// encoded [dev.quorate.internal.service.WatchReply].
         default CompletableFuture<Outcome> follow(WatchRequest request, Replica replica) {
             throw new UnsupportedOperationException("this source has only one log");
         }
@@ -123,7 +125,7 @@ public final class Watch implements AutoCloseable {
 
     /// Like [#source], but the watch continues when the shard moves.
     ///
-    /// @param follow encodes the query for a [dev.quorate.service.KeyHistory]
+    /// @param follow encodes the query for a [dev.quorate.internal.service.KeyHistory]
     public static Source following(
             Shards shards, VShardId vshard, Function<WatchRequest, Bytes> follow) {
         return new ShardSource(shards, vshard, _ -> Bytes.EMPTY, /* canFollow= */ true, follow);

@@ -1,6 +1,4 @@
-/// Runs the core in a process: reactor, lanes, configuration, and the embedding API.
-///
-/// Start with [dev.quorate.node.Quorate]. May use core, storage and transport.
+/// A node inside an application, and its calls. Start with [dev.quorate.node.Quorate].
 @NullMarked
 package dev.quorate.node;
 

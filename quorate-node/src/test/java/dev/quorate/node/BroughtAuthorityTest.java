@@ -2,10 +2,10 @@ package dev.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.node.identity.ClusterSecurity;
-import dev.quorate.transport.EnrolmentRequest.Announcement;
+import dev.quorate.internal.node.identity.ClusterSecurity;
+import dev.quorate.internal.transport.EnrolmentRequest.Announcement;
+import dev.quorate.internal.transport.enrolment.Enrolment;
 import dev.quorate.transport.JoinToken;
-import dev.quorate.transport.enrolment.Enrolment;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.io.IOException;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.metadata.NodeBoot;
+import dev.quorate.internal.node.identity.GroupZero;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
-import dev.quorate.metadata.NodeBoot;
 import dev.quorate.node.coordination.SharedSettings;
 import dev.quorate.node.coordination.VShards;
-import dev.quorate.node.identity.GroupZero;
 import dev.quorate.service.Services;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.ReadLevel;
-import dev.quorate.node.directory.NodeDirectory;
+import dev.quorate.internal.node.directory.NodeDirectory;
+import dev.quorate.internal.session.StateOwner;
 import dev.quorate.node.directory.StartRefused;
-import dev.quorate.session.StateOwner;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;

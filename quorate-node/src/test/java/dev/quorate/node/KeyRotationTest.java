@@ -3,11 +3,11 @@ package dev.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.internal.node.identity.ClusterSecurity;
+import dev.quorate.internal.transport.NodeIdentity;
+import dev.quorate.internal.types.ClusterVersion;
 import dev.quorate.metadata.KeyOwner;
-import dev.quorate.node.identity.ClusterSecurity;
-import dev.quorate.transport.NodeIdentity;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package dev.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.internal.node.supervision.Health;
 import dev.quorate.node.Lifecycle.Bootstrapping;
 import dev.quorate.node.Lifecycle.Degraded;
 import dev.quorate.node.Lifecycle.Draining;
@@ -13,7 +14,6 @@ import dev.quorate.node.Lifecycle.Restarting;
 import dev.quorate.node.Lifecycle.Starting;
 import dev.quorate.node.Lifecycle.Stopped;
 import dev.quorate.node.Lifecycle.Stopping;
-import dev.quorate.node.supervision.Health;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

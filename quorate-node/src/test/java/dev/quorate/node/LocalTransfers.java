@@ -1,7 +1,7 @@
 package dev.quorate.node;
 
 import dev.quorate.api.Outcome.Retry;
-import dev.quorate.node.snapshot.SnapshotTransfer;
+import dev.quorate.internal.node.snapshot.SnapshotTransfer;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.io.IOException;

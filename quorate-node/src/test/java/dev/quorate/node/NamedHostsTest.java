@@ -2,7 +2,7 @@ package dev.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.transport.LinkStats;
+import dev.quorate.internal.transport.LinkStats;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package dev.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.transport.NodeIdentity;
+import dev.quorate.internal.transport.NodeIdentity;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
 import java.io.IOException;

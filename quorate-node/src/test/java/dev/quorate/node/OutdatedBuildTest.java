@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Reach;
-import dev.quorate.metadata.MetadataCodec;
+import dev.quorate.internal.metadata.MetadataCodec;
+import dev.quorate.internal.node.directory.MembershipFile;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.TopologyChange;
 import dev.quorate.metadata.VersionRange;
-import dev.quorate.node.directory.MembershipFile;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package dev.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.internal.node.health.Problem;
 import dev.quorate.node.directory.StartRefused;
-import dev.quorate.node.health.Problem;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.nio.file.Files;

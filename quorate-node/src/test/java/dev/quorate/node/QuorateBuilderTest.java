@@ -5,15 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.node.health.Problem;
+import dev.quorate.internal.transport.ClusterSecret;
 import dev.quorate.message.Read;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.StartRefused;
-import dev.quorate.node.health.Problem;
-import dev.quorate.node.identity.SecurityRefused;
 import dev.quorate.service.Services;
-import dev.quorate.transport.ClusterSecret;
 import dev.quorate.types.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;

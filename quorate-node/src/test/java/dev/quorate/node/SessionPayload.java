@@ -1,7 +1,7 @@
 package dev.quorate.node;
 
-import dev.quorate.session.SessionCommand;
-import dev.quorate.session.SessionKey;
+import dev.quorate.internal.session.SessionCommand;
+import dev.quorate.internal.session.SessionKey;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
-import dev.quorate.session.StateOwner;
+import dev.quorate.internal.session.StateOwner;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;

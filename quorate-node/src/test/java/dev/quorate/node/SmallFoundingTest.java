@@ -2,10 +2,10 @@ package dev.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.internal.placement.ReplicationFactor;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.placement.ReplicationFactor;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.nio.file.Path;

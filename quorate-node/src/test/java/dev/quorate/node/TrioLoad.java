@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Reach;
-import dev.quorate.node.runtime.Threads;
+import dev.quorate.internal.node.runtime.Threads;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.time.Duration;

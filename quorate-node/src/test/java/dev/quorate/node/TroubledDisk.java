@@ -1,6 +1,6 @@
 package dev.quorate.node;
 
-import dev.quorate.storage.Disk;
+import dev.quorate.internal.storage.Disk;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -3,9 +3,9 @@ package dev.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.service.ChangeReport;
 import dev.quorate.node.Watch.Replica;
 import dev.quorate.service.Change;
-import dev.quorate.service.ChangeReport;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;

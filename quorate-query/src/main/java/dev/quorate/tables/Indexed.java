@@ -10,7 +10,7 @@ import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.util.FixedBitSet;
 
 /// An engine's view that is a Lucene index. Text, HNSW and spatial searches read the fields of
-/// [LuceneFields#addSearchable].
+/// [dev.quorate.internal.tables.LuceneFields#addSearchable].
 public interface Indexed {
     /// The index, which the view keeps open.
     IndexReader reader();

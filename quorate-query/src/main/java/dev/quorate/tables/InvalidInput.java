@@ -1,7 +1,8 @@
 package dev.quorate.tables;
 
+import dev.quorate.internal.tables.PageToken;
+import dev.quorate.internal.types.Unicode;
 import dev.quorate.query.RefusableInput;
-import dev.quorate.types.Unicode;
 
 /// A row, table or query is invalid. It is thrown before anything is sent, so nothing is written.
 public final class InvalidInput extends IllegalArgumentException implements RefusableInput {

@@ -1,5 +1,6 @@
 package dev.quorate.tables;
 
+import dev.quorate.internal.tables.EntitySource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;

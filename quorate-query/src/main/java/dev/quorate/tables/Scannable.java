@@ -1,5 +1,6 @@
 package dev.quorate.tables;
 
+import dev.quorate.internal.tables.FirstRows;
 import dev.quorate.query.Budget;
 import dev.quorate.types.VShardSet;
 import java.util.Iterator;

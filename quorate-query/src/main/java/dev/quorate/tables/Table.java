@@ -1,5 +1,6 @@
 package dev.quorate.tables;
 
+import dev.quorate.internal.tables.EntitySource;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;

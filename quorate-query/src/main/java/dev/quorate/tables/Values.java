@@ -1,5 +1,6 @@
 package dev.quorate.tables;
 
+import dev.quorate.internal.tables.ComponentValues;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;

@@ -1,9 +1,10 @@
 package dev.quorate.sim;
 
-import dev.quorate.gather.QueryLimits;
-import dev.quorate.gather.QueryRequest;
-import dev.quorate.gather.QueryResources;
-import dev.quorate.gather.WorkBudget;
+import dev.quorate.internal.gather.QueryLimits;
+import dev.quorate.internal.gather.QueryRequest;
+import dev.quorate.internal.gather.QueryResources;
+import dev.quorate.internal.gather.WorkBudget;
+import dev.quorate.internal.sim.Prng;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;

@@ -3,7 +3,6 @@ package dev.quorate.sim;
 import static dev.quorate.sim.StateMachineContract.require;
 import static dev.quorate.sim.StateMachineContract.snapshot;
 
-import dev.quorate.api.LockedSlots;
 import dev.quorate.api.MaskedReader;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachine.Command;
@@ -12,6 +11,7 @@ import dev.quorate.api.StateScan;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.api.TransactionalStateMachine;
 import dev.quorate.api.Viewable;
+import dev.quorate.internal.machine.LockedSlots;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.SlotSet;

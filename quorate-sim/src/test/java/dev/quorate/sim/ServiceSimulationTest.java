@@ -3,6 +3,7 @@ package dev.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.internal.sim.Bank;
 import dev.quorate.service.Service;
 import dev.quorate.service.Services;
 import dev.quorate.sim.ServiceSimulation.Client;

@@ -1,6 +1,6 @@
 package dev.quorate.spring;
 
-import dev.quorate.lock.Holders;
+import dev.quorate.internal.lock.Holders;
 import dev.quorate.lock.Locks;
 import dev.quorate.lock.TimedLock;
 import dev.quorate.message.NotAppliedException;

@@ -2,7 +2,7 @@ package dev.quorate.spring;
 
 import dev.quorate.entity.TaskHandler;
 import dev.quorate.entity.Tasks;
-import dev.quorate.entity.wire.OutboxHost;
+import dev.quorate.internal.entity.wire.OutboxHost;
 import dev.quorate.node.Quorate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;

@@ -1,8 +1,8 @@
 package dev.quorate.transport;
 
-import dev.quorate.transport.tls.Certificates;
+import dev.quorate.internal.transport.tls.Certificates;
+import dev.quorate.internal.types.Checksums;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Checksums;
 import dev.quorate.types.ClusterId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,16 +1,16 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminRequests.CaSource;
-import dev.quorate.admin.http.AdminRequests.KeyRevocation;
-import dev.quorate.admin.http.AdminRequests.NoFields;
-import dev.quorate.admin.http.AdminRoute;
-import dev.quorate.admin.http.SecurityDocument;
-import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.SecurityTables;
-import dev.quorate.transport.ClusterCa;
-import dev.quorate.transport.NodeIdentity;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests.CaSource;
+import dev.quorate.internal.admin.http.AdminRequests.KeyRevocation;
+import dev.quorate.internal.admin.http.AdminRequests.NoFields;
+import dev.quorate.internal.admin.http.AdminRoute;
+import dev.quorate.internal.admin.http.SecurityDocument;
+import dev.quorate.internal.admin.http.SecurityDocument.Done;
+import dev.quorate.internal.transport.ClusterCa;
+import dev.quorate.internal.transport.NodeIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

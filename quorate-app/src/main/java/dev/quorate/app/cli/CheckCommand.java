@@ -1,13 +1,13 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminRequests.CheckSelection;
-import dev.quorate.admin.http.AdminRequests.RepairSelection;
-import dev.quorate.admin.http.ChecksDocument;
-import dev.quorate.admin.http.ChecksDocument.CheckedGroup;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.CheckReport;
 import dev.quorate.app.output.ProgressBar;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests.CheckSelection;
+import dev.quorate.internal.admin.http.AdminRequests.RepairSelection;
+import dev.quorate.internal.admin.http.ChecksDocument;
+import dev.quorate.internal.admin.http.ChecksDocument.CheckedGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,15 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.CompanionSettings;
 import dev.quorate.app.ErrorMessages;
 import dev.quorate.app.RunningNode;
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.internal.admin.http.ReportJson;
+import dev.quorate.internal.node.config.Settings;
+import dev.quorate.internal.node.directory.NodeDirectory;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.config.Settings;
-import dev.quorate.node.directory.NodeDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminRequests.GroupConditions;
-import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.node.config.IdText;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests.GroupConditions;
+import dev.quorate.internal.admin.http.SecurityDocument.Done;
+import dev.quorate.internal.node.config.IdText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,10 +1,10 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminRequests;
-import dev.quorate.admin.http.EntitiesService;
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.types.PrintableText;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests;
+import dev.quorate.internal.admin.http.EntitiesService;
+import dev.quorate.internal.types.PrintableText;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;

@@ -3,7 +3,7 @@ package dev.quorate.app.cli;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.redisdata.RedisEndpoint;
 import dev.quorate.app.redisdata.RedisExport;
-import dev.quorate.kv.rdb.ListpackLayout;
+import dev.quorate.internal.kv.rdb.ListpackLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,17 +1,17 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminRequests;
-import dev.quorate.admin.http.AdminRequests.MergeTarget;
-import dev.quorate.admin.http.AdminRequests.MoveRange;
-import dev.quorate.admin.http.AdminRequests.NoFields;
-import dev.quorate.admin.http.AdminRoute;
-import dev.quorate.admin.http.GroupsDocument;
-import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.ProgressBar.Progress;
 import dev.quorate.app.output.SecurityTables;
 import dev.quorate.app.output.StatusTable;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests;
+import dev.quorate.internal.admin.http.AdminRequests.MergeTarget;
+import dev.quorate.internal.admin.http.AdminRequests.MoveRange;
+import dev.quorate.internal.admin.http.AdminRequests.NoFields;
+import dev.quorate.internal.admin.http.AdminRoute;
+import dev.quorate.internal.admin.http.GroupsDocument;
+import dev.quorate.internal.admin.http.SecurityDocument.Done;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;

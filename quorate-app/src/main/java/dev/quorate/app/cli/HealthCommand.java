@@ -1,9 +1,9 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.NodeReport;
-import dev.quorate.admin.http.ProblemsDocument;
 import dev.quorate.app.output.ClusterHealth;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.NodeReport;
+import dev.quorate.internal.admin.http.ProblemsDocument;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

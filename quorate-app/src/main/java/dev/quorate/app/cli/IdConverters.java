@@ -1,6 +1,6 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.node.config.IdText;
+import dev.quorate.internal.node.config.IdText;
 import java.util.function.Supplier;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

@@ -1,15 +1,15 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.EngineKind;
 import dev.quorate.app.cluster.TextInput;
+import dev.quorate.internal.admin.http.ReportJson;
+import dev.quorate.internal.placement.ReplicationFactor;
+import dev.quorate.internal.types.PrintableText;
 import dev.quorate.node.Founders;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.directory.StartRefused;
-import dev.quorate.placement.ReplicationFactor;
 import dev.quorate.types.ClusterId;
-import dev.quorate.types.PrintableText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;

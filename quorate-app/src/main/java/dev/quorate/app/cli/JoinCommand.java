@@ -1,20 +1,20 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.ReportJson;
 import dev.quorate.api.Outcome.Retry;
 import dev.quorate.app.PrivateFiles;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.DirectoryLock;
 import dev.quorate.app.cluster.EngineKind;
 import dev.quorate.app.cluster.TextInput;
+import dev.quorate.internal.admin.http.ReportJson;
+import dev.quorate.internal.node.directory.NodeDirectory;
+import dev.quorate.internal.transport.EnrolmentRefused;
+import dev.quorate.internal.types.PrintableText;
+import dev.quorate.internal.types.SecretText;
 import dev.quorate.node.Joiner;
 import dev.quorate.node.config.ConfigRefused;
-import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.node.directory.StartRefused;
-import dev.quorate.transport.EnrolmentRefused;
 import dev.quorate.transport.JoinToken;
-import dev.quorate.types.PrintableText;
-import dev.quorate.types.SecretText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.ReportJson;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.JournalTable;
-import dev.quorate.storage.Disk.StorageFailure;
-import dev.quorate.storage.FileDisk;
-import dev.quorate.storage.JournalReport;
+import dev.quorate.internal.admin.http.ReportJson;
+import dev.quorate.internal.storage.Disk.StorageFailure;
+import dev.quorate.internal.storage.FileDisk;
+import dev.quorate.internal.storage.JournalReport;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;

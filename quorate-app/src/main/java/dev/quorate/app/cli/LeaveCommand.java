@@ -1,11 +1,11 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminClient;
-import dev.quorate.admin.http.NodesDocument;
-import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.ProgressBar.Progress;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminClient;
+import dev.quorate.internal.admin.http.NodesDocument;
+import dev.quorate.internal.admin.http.SecurityDocument.Done;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.client.CallRejectedException;
 import dev.quorate.client.QuorateClient;
 import dev.quorate.client.RemoteLock;
-import dev.quorate.node.config.Settings;
+import dev.quorate.internal.node.config.Settings;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

@@ -1,8 +1,8 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.LocksService.LocksDocument;
 import dev.quorate.app.output.LocksTable;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.LocksService.LocksDocument;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;

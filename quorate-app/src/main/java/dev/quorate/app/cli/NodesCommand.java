@@ -1,11 +1,11 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminRequests.NodeLabels;
-import dev.quorate.admin.http.AdminRequests.NodeRemoval;
-import dev.quorate.admin.http.NodesDocument;
-import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.output.SecurityTables;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests.NodeLabels;
+import dev.quorate.internal.admin.http.AdminRequests.NodeRemoval;
+import dev.quorate.internal.admin.http.NodesDocument;
+import dev.quorate.internal.admin.http.SecurityDocument.Done;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

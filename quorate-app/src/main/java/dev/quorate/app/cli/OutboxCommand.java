@@ -1,13 +1,13 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminRequests;
-import dev.quorate.admin.http.AdminRoute;
-import dev.quorate.admin.http.OutboxService;
-import dev.quorate.admin.http.OutboxService.ListedItem;
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.entity.wire.OutboxItem;
-import dev.quorate.types.PrintableText;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests;
+import dev.quorate.internal.admin.http.AdminRoute;
+import dev.quorate.internal.admin.http.OutboxService;
+import dev.quorate.internal.admin.http.OutboxService.ListedItem;
+import dev.quorate.internal.entity.wire.OutboxItem;
+import dev.quorate.internal.types.PrintableText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

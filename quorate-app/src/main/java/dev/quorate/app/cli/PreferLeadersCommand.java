@@ -1,9 +1,9 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminRequests.LeaderConditions;
-import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests.LeaderConditions;
+import dev.quorate.internal.admin.http.SecurityDocument.Done;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

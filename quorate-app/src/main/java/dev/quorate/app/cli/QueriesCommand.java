@@ -1,9 +1,9 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminRequests;
-import dev.quorate.admin.http.QueriesService;
 import dev.quorate.app.output.QueriesTable;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests;
+import dev.quorate.internal.admin.http.QueriesService;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -1,13 +1,13 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminRequests.PlanShifts;
-import dev.quorate.admin.http.AdminRequests.RebalanceMode;
-import dev.quorate.admin.http.AdminRoute;
-import dev.quorate.admin.http.PlanDocument;
-import dev.quorate.admin.http.SecurityDocument.Done;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.SecurityTables;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests.PlanShifts;
+import dev.quorate.internal.admin.http.AdminRequests.RebalanceMode;
+import dev.quorate.internal.admin.http.AdminRoute;
+import dev.quorate.internal.admin.http.PlanDocument;
+import dev.quorate.internal.admin.http.SecurityDocument.Done;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

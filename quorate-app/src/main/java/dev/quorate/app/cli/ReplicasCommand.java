@@ -1,8 +1,8 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminRequests.ReplicaCount;
-import dev.quorate.admin.http.SecurityDocument.Done;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests.ReplicaCount;
+import dev.quorate.internal.admin.http.SecurityDocument.Done;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

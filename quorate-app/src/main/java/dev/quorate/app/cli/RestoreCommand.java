@@ -1,12 +1,12 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.backup.BackupReport;
-import dev.quorate.admin.backup.RestorePoint;
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminRequests.RestoreSource;
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.node.config.TimeText;
-import dev.quorate.node.objects.TargetAddress;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests.RestoreSource;
+import dev.quorate.internal.backups.jobs.BackupReport;
+import dev.quorate.internal.backups.jobs.RestorePoint;
+import dev.quorate.internal.backups.objects.TargetAddress;
+import dev.quorate.internal.node.config.TimeText;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminRoutes.SafeToStop;
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.internal.admin.http.AdminRoutes.SafeToStop;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;

@@ -1,7 +1,7 @@
 package dev.quorate.app.cli;
 
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.transport.ClusterSecret;
+import dev.quorate.internal.transport.ClusterSecret;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,9 +1,9 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.SlowLogDocument;
-import dev.quorate.admin.http.SlowLogDocument.SlowCommand;
 import dev.quorate.app.output.SecurityTables;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.SlowLogDocument;
+import dev.quorate.internal.admin.http.SlowLogDocument.SlowCommand;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminClient;
-import dev.quorate.admin.http.AdminClient.AdminEndpoint;
-import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.StatusTable;
+import dev.quorate.internal.admin.http.AdminClient;
+import dev.quorate.internal.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.internal.admin.http.NodeReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

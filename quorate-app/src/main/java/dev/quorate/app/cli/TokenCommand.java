@@ -1,12 +1,12 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminRequests.TokenRevocation;
-import dev.quorate.admin.http.AdminRequests.TokenValidity;
-import dev.quorate.admin.http.SecurityDocument;
-import dev.quorate.admin.http.SecurityDocument.Done;
-import dev.quorate.admin.http.SecurityDocument.NewToken;
 import dev.quorate.app.output.SecurityTables;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests.TokenRevocation;
+import dev.quorate.internal.admin.http.AdminRequests.TokenValidity;
+import dev.quorate.internal.admin.http.SecurityDocument;
+import dev.quorate.internal.admin.http.SecurityDocument.Done;
+import dev.quorate.internal.admin.http.SecurityDocument.NewToken;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;

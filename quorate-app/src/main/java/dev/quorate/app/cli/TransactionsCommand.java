@@ -1,10 +1,10 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminClient;
-import dev.quorate.admin.http.AdminClient.AdminEndpoint;
-import dev.quorate.admin.http.TransactionsDocument;
 import dev.quorate.app.output.TransactionsTable;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminClient;
+import dev.quorate.internal.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.internal.admin.http.TransactionsDocument;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

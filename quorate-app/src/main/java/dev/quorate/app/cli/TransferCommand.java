@@ -1,12 +1,12 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.ActionResult;
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminClient;
-import dev.quorate.admin.http.AdminClient.AdminEndpoint;
-import dev.quorate.admin.http.NodeReport;
 import dev.quorate.app.Main;
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.internal.admin.http.ActionResult;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminClient;
+import dev.quorate.internal.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.internal.admin.http.NodeReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminRequests.UpgradeMode;
-import dev.quorate.admin.http.SecurityDocument.Done;
-import dev.quorate.admin.http.UpgradeService.Support;
-import dev.quorate.admin.http.UpgradeService.UpgradeDocument;
 import dev.quorate.app.output.SecurityTables;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests.UpgradeMode;
+import dev.quorate.internal.admin.http.SecurityDocument.Done;
+import dev.quorate.internal.admin.http.UpgradeService.Support;
+import dev.quorate.internal.admin.http.UpgradeService.UpgradeDocument;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,16 +1,16 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminClient;
-import dev.quorate.admin.http.AdminRequests;
-import dev.quorate.admin.http.AdminRequests.UserDetails;
-import dev.quorate.admin.http.AdminRole;
-import dev.quorate.admin.http.AdminUsers.User;
-import dev.quorate.admin.http.SecurityDocument.Done;
-import dev.quorate.admin.http.UsersService;
-import dev.quorate.admin.http.UsersService.NewUser;
 import dev.quorate.app.output.SecurityTables;
-import dev.quorate.metadata.RevivedUsers;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminClient;
+import dev.quorate.internal.admin.http.AdminRequests;
+import dev.quorate.internal.admin.http.AdminRequests.UserDetails;
+import dev.quorate.internal.admin.http.AdminRole;
+import dev.quorate.internal.admin.http.AdminUsers.User;
+import dev.quorate.internal.admin.http.SecurityDocument.Done;
+import dev.quorate.internal.admin.http.UsersService;
+import dev.quorate.internal.admin.http.UsersService.NewUser;
+import dev.quorate.internal.metadata.RevivedUsers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.quorate.app.cli;
 
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.listener.server.StoredRules;
+import dev.quorate.internal.listener.server.StoredRules;
+import dev.quorate.internal.recovery.SurvivingUsers;
 import dev.quorate.node.recovery.ClusterRecovery;
-import dev.quorate.recovery.SurvivingUsers;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;

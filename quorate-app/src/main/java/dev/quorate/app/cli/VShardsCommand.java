@@ -1,11 +1,11 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.GroupsDocument;
-import dev.quorate.admin.http.VShardsDocument;
-import dev.quorate.admin.http.VShardsDocument.Load;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.SecurityTables;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.GroupsDocument;
+import dev.quorate.internal.admin.http.VShardsDocument;
+import dev.quorate.internal.admin.http.VShardsDocument.Load;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.Comparator;

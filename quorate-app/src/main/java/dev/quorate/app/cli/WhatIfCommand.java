@@ -1,8 +1,8 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.WhatIfDocument;
 import dev.quorate.app.output.SecurityTables;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.WhatIfDocument;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

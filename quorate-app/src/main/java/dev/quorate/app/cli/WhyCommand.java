@@ -1,10 +1,10 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.DecisionsDocument;
-import dev.quorate.admin.http.DecisionsDocument.Decided;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.SecurityTables;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.DecisionsDocument;
+import dev.quorate.internal.admin.http.DecisionsDocument.Decided;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

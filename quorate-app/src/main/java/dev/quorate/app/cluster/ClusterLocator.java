@@ -1,12 +1,12 @@
 package dev.quorate.app.cluster;
 
-import dev.quorate.admin.http.AdminTlsFiles;
-import dev.quorate.admin.http.TlsFilesRefused;
+import dev.quorate.internal.admin.http.AdminTlsFiles;
+import dev.quorate.internal.admin.http.TlsFilesRefused;
+import dev.quorate.internal.node.directory.NodeDirectory;
+import dev.quorate.internal.storage.files.DurableFiles;
+import dev.quorate.internal.storage.files.DurableFiles.Readers;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.directory.NodeDirectory;
-import dev.quorate.storage.files.DurableFiles;
-import dev.quorate.storage.files.DurableFiles.Readers;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.net.URI;

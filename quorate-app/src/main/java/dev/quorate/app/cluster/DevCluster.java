@@ -1,10 +1,10 @@
 package dev.quorate.app.cluster;
 
-import dev.quorate.admin.http.AdminApi;
-import dev.quorate.admin.http.AdminClient;
-import dev.quorate.admin.http.AdminClient.AdminEndpoint;
-import dev.quorate.admin.http.AdminToken;
-import dev.quorate.admin.http.NodeReport;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminClient;
+import dev.quorate.internal.admin.http.AdminClient.AdminEndpoint;
+import dev.quorate.internal.admin.http.AdminToken;
+import dev.quorate.internal.admin.http.NodeReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.quorate.app.cluster;
 
+import dev.quorate.internal.storage.files.DurableFiles;
 import dev.quorate.node.Founders;
-import dev.quorate.storage.files.DurableFiles;
 import dev.quorate.types.ClusterId;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.quorate.app.cluster;
 
-import dev.quorate.storage.LockFile;
+import dev.quorate.internal.storage.LockFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

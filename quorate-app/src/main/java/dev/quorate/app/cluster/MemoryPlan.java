@@ -1,7 +1,7 @@
 package dev.quorate.app.cluster;
 
+import dev.quorate.internal.node.config.SettingKey;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.config.SettingKey;
 import java.util.OptionalLong;
 
 /// How a node divides its memory (docs/adr/0059). What heap and store leave is for the JVM itself,

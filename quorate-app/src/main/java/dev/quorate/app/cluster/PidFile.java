@@ -1,7 +1,7 @@
 package dev.quorate.app.cluster;
 
-import dev.quorate.storage.files.DurableFiles;
-import dev.quorate.storage.files.DurableFiles.Readers;
+import dev.quorate.internal.storage.files.DurableFiles;
+import dev.quorate.internal.storage.files.DurableFiles.Readers;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;

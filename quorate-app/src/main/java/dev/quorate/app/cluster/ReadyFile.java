@@ -1,8 +1,8 @@
 package dev.quorate.app.cluster;
 
-import dev.quorate.admin.http.ReportJson;
-import dev.quorate.storage.files.DurableFiles;
-import dev.quorate.storage.files.DurableFiles.Readers;
+import dev.quorate.internal.admin.http.ReportJson;
+import dev.quorate.internal.storage.files.DurableFiles;
+import dev.quorate.internal.storage.files.DurableFiles.Readers;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.quorate.app.cluster;
 
-import dev.quorate.types.UserText;
+import dev.quorate.internal.types.UserText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package dev.quorate.app.doctor;
 
-import dev.quorate.admin.doctor.Diagnosis;
-import dev.quorate.admin.doctor.Diagnosis.DoctorFinding;
-import dev.quorate.admin.doctor.DoctorRules;
-import dev.quorate.admin.doctor.Examination;
-import dev.quorate.admin.doctor.Examination.ClockOffset;
-import dev.quorate.admin.doctor.Examination.PeerPath;
-import dev.quorate.admin.doctor.Examination.PortResult;
 import dev.quorate.app.output.SecurityTables;
+import dev.quorate.internal.admin.doctor.Diagnosis;
+import dev.quorate.internal.admin.doctor.Diagnosis.DoctorFinding;
+import dev.quorate.internal.admin.doctor.DoctorRules;
+import dev.quorate.internal.admin.doctor.Examination;
+import dev.quorate.internal.admin.doctor.Examination.ClockOffset;
+import dev.quorate.internal.admin.doctor.Examination.PeerPath;
+import dev.quorate.internal.admin.doctor.Examination.PortResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,14 +1,14 @@
 package dev.quorate.app.doctor;
 
-import dev.quorate.admin.doctor.Diagnosis;
-import dev.quorate.admin.doctor.DoctorRules;
-import dev.quorate.admin.doctor.Examination;
-import dev.quorate.admin.doctor.Examiner;
-import dev.quorate.admin.doctor.PathProbes;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.doctor.ProbeResponder.Greeting;
+import dev.quorate.internal.admin.doctor.Diagnosis;
+import dev.quorate.internal.admin.doctor.DoctorRules;
+import dev.quorate.internal.admin.doctor.Examination;
+import dev.quorate.internal.admin.doctor.Examiner;
+import dev.quorate.internal.admin.doctor.PathProbes;
+import dev.quorate.internal.node.config.SettingKey;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.config.SettingKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

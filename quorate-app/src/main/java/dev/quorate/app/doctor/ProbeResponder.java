@@ -1,10 +1,10 @@
 package dev.quorate.app.doctor;
 
-import dev.quorate.admin.doctor.Examination;
-import dev.quorate.admin.doctor.Examination.ClockOffset;
-import dev.quorate.admin.doctor.Examiner;
-import dev.quorate.admin.doctor.ProbePacket;
-import dev.quorate.admin.http.ReportJson;
+import dev.quorate.internal.admin.doctor.Examination;
+import dev.quorate.internal.admin.doctor.Examination.ClockOffset;
+import dev.quorate.internal.admin.doctor.Examiner;
+import dev.quorate.internal.admin.doctor.ProbePacket;
+import dev.quorate.internal.admin.http.ReportJson;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;

@@ -1,7 +1,7 @@
 package dev.quorate.app.output;
 
-import dev.quorate.admin.http.ChecksDocument;
-import dev.quorate.admin.http.ChecksDocument.CheckedGroup;
+import dev.quorate.internal.admin.http.ChecksDocument;
+import dev.quorate.internal.admin.http.ChecksDocument.CheckedGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,9 +1,9 @@
 package dev.quorate.app.output;
 
-import dev.quorate.admin.http.NodeReport;
-import dev.quorate.admin.http.ProblemsDocument;
-import dev.quorate.admin.http.ProblemsDocument.AnsweringNode;
-import dev.quorate.admin.http.ProblemsDocument.ListedProblem;
+import dev.quorate.internal.admin.http.NodeReport;
+import dev.quorate.internal.admin.http.ProblemsDocument;
+import dev.quorate.internal.admin.http.ProblemsDocument.AnsweringNode;
+import dev.quorate.internal.admin.http.ProblemsDocument.ListedProblem;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

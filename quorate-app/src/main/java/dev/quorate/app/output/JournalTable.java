@@ -1,12 +1,12 @@
 package dev.quorate.app.output;
 
-import dev.quorate.admin.http.ReportJson;
-import dev.quorate.core.StoredReplica;
-import dev.quorate.raft.Entry;
-import dev.quorate.storage.GoneReplica;
-import dev.quorate.storage.JournalDamage;
-import dev.quorate.storage.JournalRecord;
-import dev.quorate.storage.JournalReport;
+import dev.quorate.internal.admin.http.ReportJson;
+import dev.quorate.internal.core.StoredReplica;
+import dev.quorate.internal.raft.Entry;
+import dev.quorate.internal.storage.GoneReplica;
+import dev.quorate.internal.storage.JournalDamage;
+import dev.quorate.internal.storage.JournalRecord;
+import dev.quorate.internal.storage.JournalReport;
 import dev.quorate.types.GroupId;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package dev.quorate.app.output;
 
-import dev.quorate.admin.http.LocksService.ListedClaim;
-import dev.quorate.admin.http.LocksService.ListedTimedLock;
-import dev.quorate.admin.http.LocksService.LocksDocument;
-import dev.quorate.types.PrintableText;
+import dev.quorate.internal.admin.http.LocksService.ListedClaim;
+import dev.quorate.internal.admin.http.LocksService.ListedTimedLock;
+import dev.quorate.internal.admin.http.LocksService.LocksDocument;
+import dev.quorate.internal.types.PrintableText;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package dev.quorate.app.output;
 
-import dev.quorate.admin.http.QueriesService;
+import dev.quorate.internal.admin.http.QueriesService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

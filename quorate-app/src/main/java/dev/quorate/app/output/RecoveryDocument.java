@@ -1,10 +1,10 @@
 package dev.quorate.app.output;
 
+import dev.quorate.internal.recovery.SurvivingReplica;
 import dev.quorate.node.recovery.ClusterRecovery;
 import dev.quorate.recovery.GroupFinding;
 import dev.quorate.recovery.LockFinding;
 import dev.quorate.recovery.RecoveryDecision;
-import dev.quorate.recovery.SurvivingReplica;
 import dev.quorate.recovery.VShardFinding;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;

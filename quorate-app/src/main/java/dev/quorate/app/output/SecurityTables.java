@@ -1,7 +1,7 @@
 package dev.quorate.app.output;
 
-import dev.quorate.admin.http.SecurityDocument;
-import dev.quorate.types.PrintableText;
+import dev.quorate.internal.admin.http.SecurityDocument;
+import dev.quorate.internal.types.PrintableText;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package dev.quorate.app.output;
 
-import dev.quorate.admin.http.NodeReport;
+import dev.quorate.internal.admin.http.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

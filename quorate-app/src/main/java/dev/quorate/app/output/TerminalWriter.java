@@ -1,6 +1,6 @@
 package dev.quorate.app.output;
 
-import dev.quorate.types.PrintableText;
+import dev.quorate.internal.types.PrintableText;
 import java.io.PrintWriter;
 
 /// The output of a command. It escapes control characters, because names, keys and error messages

@@ -1,6 +1,6 @@
 package dev.quorate.app.output;
 
-import dev.quorate.admin.http.TransactionsDocument;
+import dev.quorate.internal.admin.http.TransactionsDocument;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;

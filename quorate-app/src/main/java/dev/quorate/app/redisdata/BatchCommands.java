@@ -1,9 +1,9 @@
 package dev.quorate.app.redisdata;
 
-import dev.quorate.kv.rdb.RdbKey;
-import dev.quorate.kv.rdb.RdbValue;
-import dev.quorate.kv.state.DumpedValue;
-import dev.quorate.listener.resp.Reply;
+import dev.quorate.internal.kv.rdb.RdbKey;
+import dev.quorate.internal.kv.rdb.RdbValue;
+import dev.quorate.internal.kv.state.DumpedValue;
+import dev.quorate.internal.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.quorate.app.redisdata;
 
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.kv.rdb.RdbException;
-import dev.quorate.kv.rdb.RdbKey;
-import dev.quorate.kv.rdb.RdbPayload;
-import dev.quorate.kv.rdb.RdbValue;
-import dev.quorate.listener.resp.Reply;
+import dev.quorate.internal.kv.rdb.RdbException;
+import dev.quorate.internal.kv.rdb.RdbKey;
+import dev.quorate.internal.kv.rdb.RdbPayload;
+import dev.quorate.internal.kv.rdb.RdbValue;
+import dev.quorate.internal.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.io.PrintWriter;
 import java.time.Duration;

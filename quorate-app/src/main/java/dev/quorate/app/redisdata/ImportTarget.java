@@ -1,7 +1,7 @@
 package dev.quorate.app.redisdata;
 
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.kv.rdb.RdbKey;
+import dev.quorate.internal.kv.rdb.RdbKey;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.HashSet;

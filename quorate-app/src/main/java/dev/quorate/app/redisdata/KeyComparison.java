@@ -1,11 +1,11 @@
 package dev.quorate.app.redisdata;
 
-import dev.quorate.kv.rdb.RdbKey;
-import dev.quorate.kv.rdb.RdbValue;
-import dev.quorate.kv.rdb.RdbValue.Consumer;
-import dev.quorate.kv.rdb.RdbValue.Entries;
-import dev.quorate.kv.rdb.RdbValue.EntryId;
-import dev.quorate.kv.rdb.RdbValue.Group;
+import dev.quorate.internal.kv.rdb.RdbKey;
+import dev.quorate.internal.kv.rdb.RdbValue;
+import dev.quorate.internal.kv.rdb.RdbValue.Consumer;
+import dev.quorate.internal.kv.rdb.RdbValue.Entries;
+import dev.quorate.internal.kv.rdb.RdbValue.EntryId;
+import dev.quorate.internal.kv.rdb.RdbValue.Group;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package dev.quorate.app.redisdata;
 
+import dev.quorate.internal.kv.rdb.RdbKey;
+import dev.quorate.internal.kv.rdb.RdbValue;
+import dev.quorate.internal.kv.rdb.ValueCommands;
+import dev.quorate.internal.types.Limits;
 import dev.quorate.kv.command.Database;
-import dev.quorate.kv.rdb.RdbKey;
-import dev.quorate.kv.rdb.RdbValue;
-import dev.quorate.kv.rdb.ValueCommands;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Limits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.quorate.app.redisdata;
 
-import dev.quorate.kv.rdb.RdbKey;
+import dev.quorate.internal.kv.rdb.RdbKey;
 import dev.quorate.types.Bytes;
 import java.util.Arrays;
 

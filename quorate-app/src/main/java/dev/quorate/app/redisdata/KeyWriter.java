@@ -1,11 +1,11 @@
 package dev.quorate.app.redisdata;
 
-import static dev.quorate.kv.rdb.ValueCommands.words;
+import static dev.quorate.internal.kv.rdb.ValueCommands.words;
 
-import dev.quorate.kv.rdb.RdbKey;
-import dev.quorate.kv.rdb.RdbValue;
-import dev.quorate.kv.rdb.ValueCommands;
-import dev.quorate.listener.resp.Reply;
+import dev.quorate.internal.kv.rdb.RdbKey;
+import dev.quorate.internal.kv.rdb.RdbValue;
+import dev.quorate.internal.kv.rdb.ValueCommands;
+import dev.quorate.internal.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.quorate.app.redisdata;
 
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.listener.resp.Reply;
+import dev.quorate.internal.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.List;

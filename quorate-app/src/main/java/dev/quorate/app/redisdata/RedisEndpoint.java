@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.TextInput;
+import dev.quorate.internal.types.SecretText;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.SecretText;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;

@@ -1,11 +1,11 @@
 package dev.quorate.app.redisdata;
 
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.kv.rdb.ListpackLayout;
-import dev.quorate.kv.rdb.RdbKey;
-import dev.quorate.kv.rdb.RdbValue;
-import dev.quorate.kv.rdb.RdbWriter;
-import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.internal.kv.rdb.ListpackLayout;
+import dev.quorate.internal.kv.rdb.RdbKey;
+import dev.quorate.internal.kv.rdb.RdbValue;
+import dev.quorate.internal.kv.rdb.RdbWriter;
+import dev.quorate.internal.storage.files.DurableFiles;
 import dev.quorate.types.Bytes;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package dev.quorate.app.redisdata;
 
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.changes.FeedBytes;
-import dev.quorate.client.resp.RespStream;
-import dev.quorate.client.resp.RespValue;
-import dev.quorate.kv.rdb.ValueCommands;
-import dev.quorate.listener.resp.Reply;
+import dev.quorate.internal.client.resp.RespStream;
+import dev.quorate.internal.client.resp.RespValue;
+import dev.quorate.internal.kv.rdb.ValueCommands;
+import dev.quorate.internal.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;

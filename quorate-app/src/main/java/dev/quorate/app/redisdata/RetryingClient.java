@@ -1,8 +1,8 @@
 package dev.quorate.app.redisdata;
 
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.kv.rdb.ValueCommands;
-import dev.quorate.listener.resp.Reply;
+import dev.quorate.internal.kv.rdb.ValueCommands;
+import dev.quorate.internal.listener.resp.Reply;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.time.Duration;

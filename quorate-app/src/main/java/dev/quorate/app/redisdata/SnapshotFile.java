@@ -1,10 +1,10 @@
 package dev.quorate.app.redisdata;
 
 import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.kv.rdb.RdbException;
-import dev.quorate.kv.rdb.RdbKey;
-import dev.quorate.kv.rdb.RdbReader;
-import dev.quorate.kv.rdb.RdbVerifier;
+import dev.quorate.internal.kv.rdb.RdbException;
+import dev.quorate.internal.kv.rdb.RdbKey;
+import dev.quorate.internal.kv.rdb.RdbReader;
+import dev.quorate.internal.kv.rdb.RdbVerifier;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

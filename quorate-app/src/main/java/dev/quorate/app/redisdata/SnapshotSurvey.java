@@ -1,7 +1,7 @@
 package dev.quorate.app.redisdata;
 
-import dev.quorate.kv.rdb.RdbKey;
-import dev.quorate.kv.rdb.RdbReader;
+import dev.quorate.internal.kv.rdb.RdbKey;
+import dev.quorate.internal.kv.rdb.RdbReader;
 import dev.quorate.types.Bytes;
 import java.io.PrintWriter;
 import java.util.List;

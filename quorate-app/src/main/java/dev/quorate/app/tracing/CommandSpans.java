@@ -1,6 +1,6 @@
 package dev.quorate.app.tracing;
 
-import dev.quorate.listener.client.CommandTrace;
+import dev.quorate.internal.listener.client.CommandTrace;
 import dev.quorate.node.WriteTimes;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.Span;

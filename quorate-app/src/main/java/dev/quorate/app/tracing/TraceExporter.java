@@ -1,7 +1,7 @@
 package dev.quorate.app.tracing;
 
-import dev.quorate.listener.client.CommandTrace;
-import dev.quorate.listener.client.CommandTracer;
+import dev.quorate.internal.listener.client.CommandTrace;
+import dev.quorate.internal.listener.client.CommandTracer;
 import dev.quorate.node.config.QuorateConfig.TracingSettings;
 import io.opentelemetry.api.metrics.MeterProvider;
 import io.opentelemetry.exporter.internal.FailedExportException.HttpExportException;

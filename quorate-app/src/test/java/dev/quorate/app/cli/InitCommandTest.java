@@ -3,8 +3,8 @@ package dev.quorate.app.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.app.Main;
-import dev.quorate.transport.ClusterCa;
-import dev.quorate.transport.NodeIdentity;
+import dev.quorate.internal.transport.ClusterCa;
+import dev.quorate.internal.transport.NodeIdentity;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
 import java.io.IOException;

@@ -3,11 +3,11 @@ package dev.quorate.app.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.app.Main;
-import dev.quorate.core.ReplicaRecord;
-import dev.quorate.raft.Entry;
-import dev.quorate.storage.FileDisk;
-import dev.quorate.storage.Journal;
-import dev.quorate.storage.JournalOptions;
+import dev.quorate.internal.core.ReplicaRecord;
+import dev.quorate.internal.raft.Entry;
+import dev.quorate.internal.storage.FileDisk;
+import dev.quorate.internal.storage.Journal;
+import dev.quorate.internal.storage.JournalOptions;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;

@@ -2,7 +2,7 @@ package dev.quorate.app.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.admin.http.ChecksDocument.CheckedGroup;
+import dev.quorate.internal.admin.http.ChecksDocument.CheckedGroup;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,12 +2,12 @@ package dev.quorate.app.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.admin.http.LocksService;
+import dev.quorate.internal.admin.http.LocksService;
+import dev.quorate.internal.metadata.NodeBoot;
 import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataState;
-import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.metadata.RegistryChange;
 import dev.quorate.metadata.RegistryKey;

@@ -2,8 +2,8 @@ package dev.quorate.app.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.admin.http.NodeReport;
-import dev.quorate.admin.http.ReportJson;
+import dev.quorate.internal.admin.http.NodeReport;
+import dev.quorate.internal.admin.http.ReportJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

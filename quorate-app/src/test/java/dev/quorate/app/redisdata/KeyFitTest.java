@@ -2,11 +2,11 @@ package dev.quorate.app.redisdata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.internal.kv.rdb.RdbKey;
+import dev.quorate.internal.kv.rdb.RdbValue;
+import dev.quorate.internal.types.Limits;
 import dev.quorate.kv.command.Database;
-import dev.quorate.kv.rdb.RdbKey;
-import dev.quorate.kv.rdb.RdbValue;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Limits;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;

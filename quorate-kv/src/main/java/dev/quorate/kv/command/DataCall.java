@@ -19,11 +19,11 @@ public record DataCall(int slot, List<Bytes> words, int valueBytesMax) {
         }
     }
 
-    void write(BytesWriter out) {
+    public void write(BytesWriter out) {
         out.i32(slot).list(words).i32(valueBytesMax);
     }
 
-    static DataCall read(BytesReader in) {
+    public static DataCall read(BytesReader in) {
         int slot = in.i32();
         List<Bytes> words = in.list();
         if (words.size() < 2) {

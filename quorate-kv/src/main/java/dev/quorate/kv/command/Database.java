@@ -1,6 +1,6 @@
 package dev.quorate.kv.command;
 
-import dev.quorate.kv.keyspace.KeyNamespace;
+import dev.quorate.internal.rows.keyspace.KeyNamespace;
 import dev.quorate.types.Bytes;
 
 /// One of the 16 databases. They share the store: the keys of all but database 0 are stored with a

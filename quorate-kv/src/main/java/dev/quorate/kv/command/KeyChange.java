@@ -1,6 +1,6 @@
 package dev.quorate.kv.command;
 
-import dev.quorate.kv.keyspace.ChangeContent;
+import dev.quorate.internal.rows.keyspace.ChangeContent;
 import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;

@@ -1,6 +1,6 @@
 package dev.quorate.kv.command;
 
-import dev.quorate.service.WatchRequest;
+import dev.quorate.internal.service.WatchRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;
 import java.util.List;
@@ -39,7 +39,8 @@ public sealed interface KvQuery {
     /// Number of keys in the group, including expired ones that were not removed yet.
     record Size() implements KvQuery {}
 
-    /// Like [Size], for those of the vShards that the group owns. Answered by [DatabaseSizes].
+    /// Like [Size], for those of the vShards that the group owns. Answered by
+    /// [dev.quorate.internal.kv.command.DatabaseSizes].
     ///
     /// @param isAll whether they include all that the group has owned since the founding, so that
     ///   only the keys of vShards that have moved need to be visited
@@ -58,7 +59,8 @@ public sealed interface KvQuery {
 
     /// HSCAN: answers a cursor and fields, like Redis.
     ///
-    /// @param mark of the last field of the previous page ([KeyPage#mark]); 0 for the start
+    /// @param mark of the last field of the previous page
+    ///   ([dev.quorate.internal.kv.command.KeyPage#mark]); 0 for the start
     /// @param rowsMax number of fields to visit at most
     /// @param pattern a [Glob]; empty for all fields
     /// @param namesOnly whether to leave out the values
@@ -78,7 +80,8 @@ public sealed interface KvQuery {
         }
     }
 
-    /// WATCH: the version of each key, in 8 bytes; nil if [KvWrite.KeepVersions] is needed first.
+    /// WATCH: the version of each key, in 8 bytes; nil if
+    /// [dev.quorate.internal.kv.command.KvWrite.KeepVersions] is needed first.
     record Versions(List<Bytes> keys) implements KvQuery {
         public Versions {
             keys = List.copyOf(keys);
@@ -109,11 +112,12 @@ public sealed interface KvQuery {
         VALUES,
     }
 
-    /// A page of the group's keys, for SCAN and KEYS; answered by a [KeyPage].
+    /// A page of the group's keys, for SCAN and KEYS; answered by a
+    /// [dev.quorate.internal.kv.command.KeyPage].
     ///
     /// @param from position in the first vShard; empty for its start
-    /// @param mark if not 0, the position is after the key with this mark ([KeyPage#mark]), which
-    ///   is at `from` or later
+    /// @param mark if not 0, the position is after the key with this mark
+    ///   ([dev.quorate.internal.kv.command.KeyPage#mark]), which is at `from` or later
     /// @param rowsMax number of keys to visit at most
     /// @param pattern a [Glob]; empty for all keys
     /// @param type name of a type; empty for all
@@ -131,19 +135,20 @@ public sealed interface KvQuery {
     record Random(VShardSet vshards, long seed, Database database) implements KvQuery {}
 
     /// The next changes of a key, also those from before a move; answered by a
-    /// [dev.quorate.service.WatchReply].
+    /// [dev.quorate.internal.service.WatchReply].
     record Follow(Bytes key, WatchRequest request) implements KvQuery {}
 
-    /// What has changed after a log index; answered by a [dev.quorate.service.ChangeReport], not by
-    /// a [Reply].
+    /// What has changed after a log index; answered by a
+    /// [dev.quorate.internal.service.ChangeReport], not by a [Reply].
     ///
     /// @param key empty for all keys of the group
     record Changes(Bytes key, long after) implements KvQuery {}
 
     /// The messages after a log index, answered as [Changes] with the channels as keys.
     ///
-    /// @param namesLost whether the report may have a [PublishedMessage#placeholder] for each
-    ///   channel whose messages are gone
+    /// @param namesLost whether the report may have a
+    ///   [dev.quorate.internal.kv.command.PublishedMessage#placeholder] for each channel whose
+    ///   messages are gone
     record Messages(long after, boolean namesLost) implements KvQuery {
         public Messages(long after) {
             this(after, /* namesLost= */ false);

@@ -1,5 +1,7 @@
 package dev.quorate.kv.command;
 
+import dev.quorate.internal.listener.resp.ReplyLimit;
+import dev.quorate.internal.service.WatchRequest;
 import dev.quorate.kv.command.KvQuery.Exists;
 import dev.quorate.kv.command.KvQuery.ExpiryOf;
 import dev.quorate.kv.command.KvQuery.FieldForm;
@@ -10,8 +12,6 @@ import dev.quorate.kv.command.KvQuery.HashForm;
 import dev.quorate.kv.command.KvQuery.Length;
 import dev.quorate.kv.command.KvQuery.Range;
 import dev.quorate.kv.command.KvQuery.Size;
-import dev.quorate.listener.resp.ReplyLimit;
-import dev.quorate.service.WatchRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -211,7 +211,7 @@ public final class QueryCodec {
         return database;
     }
 
-    static VShardSet vshards(BytesReader in) {
+    public static VShardSet vshards(BytesReader in) {
         Bytes bits = in.bytes();
         if (bits.length() > VShardSet.BYTES_MAX) {
             throw new MalformedBytes("a set of vShards of " + bits.length() + " bytes");

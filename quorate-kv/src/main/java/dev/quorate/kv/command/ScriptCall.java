@@ -103,7 +103,7 @@ public record ScriptCall(
     }
 
     /// The same call without the text.
-    ScriptCall named() {
+    public ScriptCall named() {
         return new ScriptCall(
                 slot,
                 Bytes.EMPTY,
@@ -122,11 +122,11 @@ public record ScriptCall(
     }
 
     /// Whether the permissions have selectors, which have their own opcode.
-    boolean hasSelectors() {
+    public boolean hasSelectors() {
         return permissions.toUtf8().contains(" (");
     }
 
-    void write(BytesWriter out) {
+    public void write(BytesWriter out) {
         if (isExtended()) {
             out.i32(EXTENDED).u8(database).u8(MODES.indexOf(mode)).bytes(digest);
         }
@@ -134,7 +134,7 @@ public record ScriptCall(
         out.bytes(permissions);
     }
 
-    static ScriptCall read(BytesReader in) {
+    public static ScriptCall read(BytesReader in) {
         int first = in.i32();
         if (first != EXTENDED) {
             return new ScriptCall(first, in.bytes(), in.list(), in.list(), in.i32(), in.bytes());

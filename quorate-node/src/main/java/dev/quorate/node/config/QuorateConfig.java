@@ -1,12 +1,17 @@
 package dev.quorate.node.config;
 
 import dev.quorate.api.ReadLevel;
-import dev.quorate.core.NodeConfig.NodeLimits;
-import dev.quorate.placement.DiskSpace;
-import dev.quorate.raft.RaftConfig;
-import dev.quorate.storage.JournalOptions;
+import dev.quorate.internal.core.NodeConfig.NodeLimits;
+import dev.quorate.internal.node.config.AnnouncedAddress;
+import dev.quorate.internal.node.config.FormationSettings;
+import dev.quorate.internal.node.config.SettingKey;
+import dev.quorate.internal.node.config.SettingType;
+import dev.quorate.internal.node.config.Settings;
+import dev.quorate.internal.placement.DiskSpace;
+import dev.quorate.internal.raft.RaftConfig;
+import dev.quorate.internal.storage.JournalOptions;
+import dev.quorate.internal.types.Limits;
 import dev.quorate.types.ClusterId;
-import dev.quorate.types.Limits;
 import dev.quorate.types.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;

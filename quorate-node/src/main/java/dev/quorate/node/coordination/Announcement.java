@@ -1,5 +1,6 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.internal.node.coordination.CallHandle;
 import java.util.concurrent.CompletableFuture;
 
 /// The announcement of an instance of a service; withdrawn when it is closed, or the node is lost.

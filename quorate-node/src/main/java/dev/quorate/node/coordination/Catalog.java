@@ -1,20 +1,21 @@
 package dev.quorate.node.coordination;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.feed.Delivery;
+import dev.quorate.internal.feed.Delivery;
+import dev.quorate.internal.metadata.MetadataCodec;
+import dev.quorate.internal.metadata.NodeBoot;
+import dev.quorate.internal.node.coordination.Appliers;
+import dev.quorate.internal.node.identity.GroupZero;
 import dev.quorate.metadata.CatalogChange;
 import dev.quorate.metadata.CatalogChange.Author;
 import dev.quorate.metadata.CatalogEntry;
 import dev.quorate.metadata.CatalogHistory;
 import dev.quorate.metadata.CommittedEntry;
 import dev.quorate.metadata.MetadataApplier;
-import dev.quorate.metadata.MetadataCodec;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
-import dev.quorate.metadata.NodeBoot;
 import dev.quorate.node.CompactedException;
 import dev.quorate.node.RejectedException;
-import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;

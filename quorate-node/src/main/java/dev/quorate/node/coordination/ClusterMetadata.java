@@ -1,6 +1,8 @@
 package dev.quorate.node.coordination;
 
-import dev.quorate.coordination.Coordinator;
+import dev.quorate.internal.coordination.Coordinator;
+import dev.quorate.internal.node.coordination.Appliers;
+import dev.quorate.internal.types.Backoff;
 import dev.quorate.metadata.MetadataApplier;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.NodeInfo;
@@ -10,7 +12,6 @@ import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.NodeOperation;
 import dev.quorate.service.Codec;
-import dev.quorate.types.Backoff;
 import dev.quorate.types.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +64,8 @@ public final class ClusterMetadata {
     /// - A new applier gets the current state first, through [MetadataApplier#install]. So does one
     ///   whose next entry this node no longer keeps: it keeps the last 8,192, up to 16 MiB.
     /// - An applier without `install` gets the entries instead. If they are not kept, it fails with
-    ///   [dev.quorate.metadata.InstallUnsupported], unless it is new and there was no DDL yet.
+    ///   [dev.quorate.internal.metadata.InstallUnsupported], unless it is new and there was no DDL
+    ///   yet.
     /// - Entries that were rejected or are Raft's own arrive without data. The data of the others
     ///   is read with [dev.quorate.metadata.CommittedEntry#changes].
     /// - An exception ends the subscription, is logged, and degrades the node's health until the

@@ -1,14 +1,14 @@
 package dev.quorate.node.coordination;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.metadata.ClusterSettings;
+import dev.quorate.internal.metadata.ClusterSettings;
+import dev.quorate.internal.metadata.NodeBoot;
+import dev.quorate.internal.metadata.Upgrade;
+import dev.quorate.internal.node.identity.GroupZero;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
-import dev.quorate.metadata.NodeBoot;
 import dev.quorate.metadata.NodeState;
-import dev.quorate.metadata.Upgrade;
 import dev.quorate.node.RejectedException;
-import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.NodeId;
 import java.util.List;
 

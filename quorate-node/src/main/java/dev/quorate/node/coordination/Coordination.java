@@ -1,14 +1,15 @@
 package dev.quorate.node.coordination;
 
-import dev.quorate.coordination.CoordinationCall;
-import dev.quorate.lock.Holders;
+import dev.quorate.internal.coordination.CoordinationCall;
+import dev.quorate.internal.lock.Holders;
+import dev.quorate.internal.metadata.NodeBoot;
+import dev.quorate.internal.metadata.QueuedClaim;
+import dev.quorate.internal.node.coordination.CallHandle;
+import dev.quorate.internal.node.identity.GroupZero;
+import dev.quorate.internal.types.Unicode;
 import dev.quorate.lock.Locks;
 import dev.quorate.lock.TimedLock;
-import dev.quorate.metadata.NodeBoot;
-import dev.quorate.metadata.QueuedClaim;
-import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.Unicode;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

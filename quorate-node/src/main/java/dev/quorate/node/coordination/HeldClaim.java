@@ -1,7 +1,9 @@
 package dev.quorate.node.coordination;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.lock.Holders;
+import dev.quorate.internal.lock.Holders;
+import dev.quorate.internal.node.coordination.CallHandle;
+import dev.quorate.internal.node.coordination.HoldingEvent;
 import dev.quorate.node.RejectedException;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,5 +1,6 @@
 package dev.quorate.node.coordination;
 
+import dev.quorate.internal.node.coordination.CallHandle;
 import dev.quorate.metadata.DescriptorId;
 import java.util.concurrent.CompletableFuture;
 

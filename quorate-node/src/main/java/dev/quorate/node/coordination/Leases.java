@@ -1,12 +1,12 @@
 package dev.quorate.node.coordination;
 
-import dev.quorate.coordination.CoordinationCall;
+import dev.quorate.internal.coordination.CoordinationCall;
+import dev.quorate.internal.metadata.NodeBoot;
+import dev.quorate.internal.node.identity.GroupZero;
 import dev.quorate.metadata.DescriptorChange.DrainEnd;
 import dev.quorate.metadata.DescriptorId;
 import dev.quorate.metadata.DescriptorLease;
-import dev.quorate.metadata.NodeBoot;
 import dev.quorate.node.RejectedException;
-import dev.quorate.node.identity.GroupZero;
 import java.time.Duration;
 import java.util.List;
 

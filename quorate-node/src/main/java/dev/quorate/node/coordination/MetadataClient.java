@@ -1,14 +1,16 @@
 package dev.quorate.node.coordination;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.coordination.CoordinationCall;
-import dev.quorate.coordination.Coordinator;
+import dev.quorate.internal.coordination.CoordinationCall;
+import dev.quorate.internal.coordination.Coordinator;
+import dev.quorate.internal.metadata.NodeBoot;
+import dev.quorate.internal.node.coordination.CallHandle;
+import dev.quorate.internal.node.coordination.CoordinatorLoop;
+import dev.quorate.internal.node.identity.GroupZero;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
-import dev.quorate.metadata.NodeBoot;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
-import dev.quorate.node.identity.GroupZero;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

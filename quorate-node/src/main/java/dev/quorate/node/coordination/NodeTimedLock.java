@@ -1,11 +1,11 @@
 package dev.quorate.node.coordination;
 
-import dev.quorate.coordination.ClaimRequest;
+import dev.quorate.internal.coordination.ClaimRequest;
+import dev.quorate.internal.metadata.ClaimRefusal;
+import dev.quorate.internal.metadata.TimedHold;
 import dev.quorate.lock.TimedLock;
-import dev.quorate.metadata.ClaimRefusal;
 import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.MetadataEntry;
-import dev.quorate.metadata.TimedHold;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.quorate.node.coordination;
 
-import dev.quorate.node.boundary.CallbackLoop;
-import dev.quorate.node.boundary.NodeBoundary;
+import dev.quorate.internal.node.boundary.CallbackLoop;
+import dev.quorate.internal.node.boundary.NodeBoundary;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 

@@ -2,15 +2,15 @@ package dev.quorate.node.coordination;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.check.CheckRecord;
-import dev.quorate.check.CheckTable;
 import dev.quorate.check.Mismatch;
 import dev.quorate.check.Repair;
+import dev.quorate.internal.check.CheckTable;
+import dev.quorate.internal.metadata.NodeBoot;
+import dev.quorate.internal.node.identity.GroupZero;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
-import dev.quorate.metadata.NodeBoot;
 import dev.quorate.node.RejectedException;
-import dev.quorate.node.identity.GroupZero;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.quorate.node.coordination;
 
-import dev.quorate.coordination.CoordinationCall;
-import dev.quorate.metadata.NodeBoot;
-import dev.quorate.node.identity.GroupZero;
+import dev.quorate.internal.coordination.CoordinationCall;
+import dev.quorate.internal.metadata.NodeBoot;
+import dev.quorate.internal.node.identity.GroupZero;
 import java.time.Duration;
 import java.util.Objects;
 

@@ -1,6 +1,6 @@
 package dev.quorate.node.coordination;
 
-import dev.quorate.metadata.QueuedClaim;
+import dev.quorate.internal.metadata.QueuedClaim;
 import dev.quorate.types.NodeId;
 
 /// An announced instance of a service.

@@ -1,7 +1,7 @@
 package dev.quorate.node.coordination;
 
-import dev.quorate.lock.EventFutures;
-import dev.quorate.node.boundary.CallbackLoop;
+import dev.quorate.internal.lock.EventFutures;
+import dev.quorate.internal.node.boundary.CallbackLoop;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ public final class Subscription implements AutoCloseable {
         this.loop = loop;
     }
 
-    static Subscription start(String name, CallbackLoop loop, CallbackLoop.Body body) {
+    public static Subscription start(String name, CallbackLoop loop, CallbackLoop.Body body) {
         Subscription subscription = new Subscription(loop);
         loop.start(name, body, subscription::end);
         return subscription;
@@ -32,7 +32,7 @@ public final class Subscription implements AutoCloseable {
     }
 
     /// Runs an action when the subscription is closed, before its loop stops.
-    void onClose(Runnable action) {
+    public void onClose(Runnable action) {
         var _ = closed.thenRun(action);
     }
 

@@ -1,10 +1,5 @@
-/// A node's directory: its identity, and the decision whether it founds, joins, restarts or must
-/// not start.
-///
-/// Start with [dev.quorate.node.directory.NodeDirectory].
-@Internal
+/// The exception of a node that must not start.
 @NullMarked
 package dev.quorate.node.directory;
 
-import dev.quorate.types.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,6 @@
 package dev.quorate.node.recovery;
 
-import dev.quorate.storage.files.DurableFiles;
+import dev.quorate.internal.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;

@@ -1,16 +1,16 @@
 package dev.quorate.node.recovery;
 
 import dev.quorate.api.StateMachine;
-import dev.quorate.lane.SnapshotExchange;
-import dev.quorate.lane.StateStore;
+import dev.quorate.internal.lane.SnapshotExchange;
+import dev.quorate.internal.lane.StateStore;
+import dev.quorate.internal.node.directory.KnownPeer;
+import dev.quorate.internal.node.directory.MembershipFile;
+import dev.quorate.internal.node.directory.NodeDirectory;
+import dev.quorate.internal.storage.FileDisk;
+import dev.quorate.internal.storage.JournalReader;
+import dev.quorate.internal.storage.snapshot.StateFiles;
 import dev.quorate.node.config.QuorateConfig;
-import dev.quorate.node.directory.KnownPeer;
-import dev.quorate.node.directory.MembershipFile;
-import dev.quorate.node.directory.NodeDirectory;
 import dev.quorate.recovery.RecoveryRefused;
-import dev.quorate.storage.FileDisk;
-import dev.quorate.storage.JournalReader;
-import dev.quorate.storage.snapshot.StateFiles;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -29,7 +29,7 @@ final class SurvivingNode {
     private final JournalReader journal;
 
     /// @throws dev.quorate.node.directory.StartRefused if its identity cannot be read
-    /// @throws dev.quorate.storage.Disk.StorageFailure if its journal cannot be read
+    /// @throws dev.quorate.internal.storage.Disk.StorageFailure if its journal cannot be read
     SurvivingNode(Path root) {
         config = QuorateConfig.load(root);
         directory = new NodeDirectory(root);

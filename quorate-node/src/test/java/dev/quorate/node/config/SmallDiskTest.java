@@ -2,7 +2,9 @@ package dev.quorate.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.placement.DiskSpace;
+import dev.quorate.internal.node.config.SettingKey;
+import dev.quorate.internal.node.config.Settings;
+import dev.quorate.internal.placement.DiskSpace;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

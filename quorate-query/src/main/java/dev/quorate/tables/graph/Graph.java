@@ -1,8 +1,8 @@
 package dev.quorate.tables.graph;
 
+import dev.quorate.internal.node.PlanOptions;
 import dev.quorate.node.Exchange;
 import dev.quorate.node.Job;
-import dev.quorate.node.PlanOptions;
 import dev.quorate.node.Queries;
 import dev.quorate.query.Formats;
 import dev.quorate.query.QueryFunction;

@@ -1,6 +1,6 @@
 package dev.quorate.tables.relation;
 
-import dev.quorate.tables.EntitySource;
+import dev.quorate.internal.tables.EntitySource;
 import dev.quorate.tables.Table;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

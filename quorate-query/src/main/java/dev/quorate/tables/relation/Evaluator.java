@@ -1,9 +1,9 @@
 package dev.quorate.tables.relation;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.tables.ComponentValues;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Column;
-import dev.quorate.tables.ComponentValues;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.ValueType;

@@ -1,10 +1,10 @@
 package dev.quorate.tables.relation;
 
 import dev.quorate.entity.EntityLimits;
+import dev.quorate.internal.tables.ComponentValues;
 import dev.quorate.query.Formats;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.ColumnRanges;
-import dev.quorate.tables.ComponentValues;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.Table;

@@ -1,10 +1,10 @@
 package dev.quorate.tables.relation;
 
+import dev.quorate.internal.types.Hash64;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.Tuple;
 import dev.quorate.tables.Values;
-import dev.quorate.types.Hash64;
 import java.math.BigDecimal;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package dev.quorate.tables.relation;
 
+import dev.quorate.internal.tables.PageToken;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
-import dev.quorate.tables.PageToken;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.Tuple;
 import dev.quorate.tables.Values;

@@ -1,6 +1,6 @@
 package dev.quorate.tables.relation;
 
-import dev.quorate.node.PlanOptions;
+import dev.quorate.internal.node.PlanOptions;
 import dev.quorate.node.Queries;
 import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;

@@ -1,8 +1,8 @@
 package dev.quorate.tables.relation;
 
+import dev.quorate.internal.tables.FirstRows;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.ColumnRanges;
-import dev.quorate.tables.FirstRows;
 import dev.quorate.tables.ScanFilter;
 import dev.quorate.tables.ScanFilter.IntegerTest;
 import dev.quorate.tables.Table;

@@ -1,7 +1,7 @@
 package dev.quorate.tables.relation;
 
+import dev.quorate.internal.tables.EntitySource;
 import dev.quorate.tables.Column;
-import dev.quorate.tables.EntitySource;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
 import dev.quorate.types.Bytes;

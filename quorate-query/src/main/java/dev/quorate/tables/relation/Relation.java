@@ -1,14 +1,14 @@
 package dev.quorate.tables.relation;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.tables.EntitySource;
+import dev.quorate.internal.tables.PageToken;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Column;
-import dev.quorate.tables.EntitySource;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.Page;
-import dev.quorate.tables.PageToken;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.Table;
 import dev.quorate.types.VShardId;

@@ -1,10 +1,10 @@
 package dev.quorate.tables.relation;
 
+import dev.quorate.internal.query.Precondition;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.Partition;
-import dev.quorate.query.Precondition;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Round;
 import dev.quorate.query.ScanOperation;

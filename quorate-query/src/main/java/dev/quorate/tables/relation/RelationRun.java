@@ -1,14 +1,14 @@
 package dev.quorate.tables.relation;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.node.PlanOptions;
+import dev.quorate.internal.tables.EntitySource;
 import dev.quorate.node.Job;
-import dev.quorate.node.PlanOptions;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.query.Receipt;
 import dev.quorate.query.TableScan;
-import dev.quorate.tables.EntitySource;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
 import dev.quorate.types.VShardSet;

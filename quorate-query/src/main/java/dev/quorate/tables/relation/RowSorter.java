@@ -1,9 +1,9 @@
 package dev.quorate.tables.relation;
 
+import dev.quorate.internal.tables.FirstRows;
 import dev.quorate.query.Budget;
 import dev.quorate.query.MergedIterator;
 import dev.quorate.query.SpillBuffer;
-import dev.quorate.tables.FirstRows;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.Tuple;
 import dev.quorate.tables.Values;

@@ -1,10 +1,10 @@
 package dev.quorate.tables.search;
 
+import dev.quorate.internal.tables.LuceneFields;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.tables.Indexed;
-import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.RowValues;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;

@@ -1,6 +1,6 @@
 package dev.quorate.tables.search;
 
-import dev.quorate.tables.LuceneFields;
+import dev.quorate.internal.tables.LuceneFields;
 import dev.quorate.tables.Shapes;
 import java.util.ArrayList;
 import java.util.Collections;

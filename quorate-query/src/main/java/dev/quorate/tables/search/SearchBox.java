@@ -1,11 +1,11 @@
 package dev.quorate.tables.search;
 
+import dev.quorate.internal.tables.LuceneFields;
+import dev.quorate.internal.tables.PageToken;
 import dev.quorate.node.Queries;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
-import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.Page;
-import dev.quorate.tables.PageToken;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.relation.Expr;
 import dev.quorate.types.Bytes;

@@ -1,12 +1,12 @@
 package dev.quorate.tables.search;
 
+import dev.quorate.internal.tables.LuceneFields;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.service.Codec;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.ColumnRanges;
 import dev.quorate.tables.Indexed;
-import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.Table;

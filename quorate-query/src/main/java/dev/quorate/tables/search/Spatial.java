@@ -1,12 +1,12 @@
 package dev.quorate.tables.search;
 
+import dev.quorate.internal.tables.LuceneFields;
 import dev.quorate.node.Queries;
 import dev.quorate.query.Budget;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.KeyLayout;
-import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.Shapes;
 import dev.quorate.tables.Table;

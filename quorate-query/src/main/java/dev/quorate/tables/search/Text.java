@@ -1,11 +1,11 @@
 package dev.quorate.tables.search;
 
-import dev.quorate.node.PlanOptions;
+import dev.quorate.internal.node.PlanOptions;
+import dev.quorate.internal.tables.LuceneFields;
 import dev.quorate.node.Queries;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
 import dev.quorate.tables.InvalidInput;
-import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.relation.Expr;
 import dev.quorate.types.Bytes;

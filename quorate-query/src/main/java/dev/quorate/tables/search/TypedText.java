@@ -1,7 +1,7 @@
 package dev.quorate.tables.search;
 
+import dev.quorate.internal.tables.LuceneFields;
 import dev.quorate.query.Formats;
-import dev.quorate.tables.LuceneFields;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;

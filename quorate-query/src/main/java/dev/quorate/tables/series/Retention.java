@@ -1,10 +1,10 @@
 package dev.quorate.tables.series;
 
+import dev.quorate.internal.tables.RetentionSettings;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.coordination.Candidate;
-import dev.quorate.tables.RetentionSettings;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.store.TableClient;
 import dev.quorate.tables.store.WriteFailed;

@@ -1,10 +1,10 @@
 package dev.quorate.tables.series;
 
+import dev.quorate.internal.tables.RetentionSettings;
 import dev.quorate.node.Queries;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.KeyLayout;
-import dev.quorate.tables.RetentionSettings;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.relation.Aggregate;

@@ -1,7 +1,7 @@
 package dev.quorate.tables.store;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.service.ServiceAnswer;
+import dev.quorate.internal.service.ServiceAnswer;
 import dev.quorate.types.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.quorate.tables.store;
 
 import dev.quorate.api.StateMachine.SnapshotReader;
 import dev.quorate.api.StateMachine.SnapshotWriter;
+import dev.quorate.internal.tables.store.VerifiedDirectory;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;

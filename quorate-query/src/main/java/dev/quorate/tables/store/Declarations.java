@@ -1,5 +1,7 @@
 package dev.quorate.tables.store;
 
+import dev.quorate.internal.tables.store.Declaration;
+import dev.quorate.internal.tables.store.TableChange;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package dev.quorate.tables.store;
 
+import dev.quorate.internal.tables.store.TableChange;
 import dev.quorate.types.VShardId;
 import java.util.Collections;
 import java.util.List;

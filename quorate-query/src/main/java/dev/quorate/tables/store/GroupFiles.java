@@ -1,7 +1,7 @@
 package dev.quorate.tables.store;
 
-import dev.quorate.api.GoneBack;
 import dev.quorate.api.StorageFull;
+import dev.quorate.internal.machine.GoneBack;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,14 @@
 package dev.quorate.tables.store;
 
 import dev.quorate.api.StateMachine.SnapshotReader;
-import dev.quorate.tables.LuceneFields;
+import dev.quorate.internal.tables.LuceneFields;
+import dev.quorate.internal.tables.store.DocumentSets;
+import dev.quorate.internal.tables.store.IndexFormat;
+import dev.quorate.internal.tables.store.RowDocuments;
+import dev.quorate.internal.tables.store.RowWalk;
+import dev.quorate.internal.tables.store.SegmentRows;
+import dev.quorate.internal.tables.store.TableChange;
+import dev.quorate.internal.tables.store.VerifiedDirectory;
 import dev.quorate.tables.Table;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;

@@ -1,9 +1,9 @@
 package dev.quorate.tables.store;
 
+import dev.quorate.internal.node.Scheduler;
 import dev.quorate.node.ClusterView;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
-import dev.quorate.node.Scheduler;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.NodeOperation;

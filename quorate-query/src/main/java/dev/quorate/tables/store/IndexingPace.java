@@ -1,6 +1,7 @@
 package dev.quorate.tables.store;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.tables.store.TableChange;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.ValueType;

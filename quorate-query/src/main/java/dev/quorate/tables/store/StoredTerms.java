@@ -1,7 +1,10 @@
 package dev.quorate.tables.store;
 
+import dev.quorate.internal.tables.TermFormat;
+import dev.quorate.internal.tables.store.RowDocuments;
+import dev.quorate.internal.tables.store.RowWalk;
+import dev.quorate.internal.tables.store.TableChange;
 import dev.quorate.tables.Column;
-import dev.quorate.tables.TermFormat;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.util.HashMap;

@@ -1,9 +1,12 @@
 package dev.quorate.tables.store;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.tables.store.Declaration;
+import dev.quorate.internal.tables.store.TableChange;
+import dev.quorate.internal.tables.store.TableEvolution;
+import dev.quorate.internal.types.ClusterVersion;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Table;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
 import java.time.Duration;

@@ -1,12 +1,13 @@
 package dev.quorate.tables.store;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.tables.RetentionSettings;
+import dev.quorate.internal.tables.store.TableChange;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
-import dev.quorate.tables.RetentionSettings;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Values;

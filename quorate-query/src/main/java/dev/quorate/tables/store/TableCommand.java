@@ -1,7 +1,10 @@
 package dev.quorate.tables.store;
 
-import dev.quorate.olddata.PastFeature;
-import dev.quorate.service.ServiceAnswer;
+import dev.quorate.internal.olddata.PastFeature;
+import dev.quorate.internal.service.ServiceAnswer;
+import dev.quorate.internal.tables.store.Declaration;
+import dev.quorate.internal.tables.store.TableChange;
+import dev.quorate.internal.types.ClusterVersion;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.Table;
@@ -10,7 +13,6 @@ import dev.quorate.tables.Values;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;

@@ -1,5 +1,6 @@
 package dev.quorate.tables.store;
 
+import dev.quorate.internal.tables.store.TableChange;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
 import dev.quorate.query.GatherOperation;

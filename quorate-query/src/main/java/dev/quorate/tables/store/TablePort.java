@@ -1,8 +1,8 @@
 package dev.quorate.tables.store;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.node.Scheduler;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.Scheduler;
 import dev.quorate.node.Session;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.types.Bytes;

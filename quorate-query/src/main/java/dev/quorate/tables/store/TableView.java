@@ -1,11 +1,17 @@
 package dev.quorate.tables.store;
 
-import dev.quorate.api.DelayedView;
+import dev.quorate.internal.machine.DelayedView;
+import dev.quorate.internal.tables.LuceneFields;
+import dev.quorate.internal.tables.store.Declaration;
+import dev.quorate.internal.tables.store.DocumentSets;
+import dev.quorate.internal.tables.store.RowDocuments;
+import dev.quorate.internal.tables.store.SegmentRows;
+import dev.quorate.internal.tables.store.TableChange;
+import dev.quorate.internal.tables.store.TableEvolution;
 import dev.quorate.query.Budget;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Indexed;
-import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.ScanFilter;
 import dev.quorate.tables.Scannable;

@@ -1,11 +1,12 @@
 package dev.quorate.tables.store;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.tables.store.TableChange;
+import dev.quorate.internal.types.ClusterVersion;
 import dev.quorate.node.RejectedException;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Table;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.ClusterVersion;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.Collection;

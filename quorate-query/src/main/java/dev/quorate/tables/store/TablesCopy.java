@@ -1,6 +1,8 @@
 package dev.quorate.tables.store;
 
 import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.internal.tables.store.RowWalk;
+import dev.quorate.internal.tables.store.TableChange;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.util.ArrayDeque;

@@ -3,10 +3,10 @@ package dev.quorate.tables.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.node.Scheduler;
+import dev.quorate.internal.service.ServiceAnswer;
 import dev.quorate.node.Quorate;
-import dev.quorate.node.Scheduler;
 import dev.quorate.query.GatherOperation;
-import dev.quorate.service.ServiceAnswer;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Row;
 import dev.quorate.tables.Table;

@@ -2,10 +2,13 @@ package dev.quorate.tables.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.gather.QueryLimits;
-import dev.quorate.gather.QueryRequest;
-import dev.quorate.gather.QueryResources;
-import dev.quorate.gather.WorkBudget;
+import dev.quorate.internal.gather.QueryLimits;
+import dev.quorate.internal.gather.QueryRequest;
+import dev.quorate.internal.gather.QueryResources;
+import dev.quorate.internal.gather.WorkBudget;
+import dev.quorate.internal.tables.store.DocumentSets;
+import dev.quorate.internal.tables.store.RowDocuments;
+import dev.quorate.internal.tables.store.TableChange;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.ScanFilter;
 import dev.quorate.tables.Scannable;

@@ -3,9 +3,9 @@ package dev.quorate.tables.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.quorate.sim.ApplicationScenario;
-import dev.quorate.sim.Report;
-import dev.quorate.sim.SimCluster;
+import dev.quorate.internal.sim.ApplicationScenario;
+import dev.quorate.internal.sim.Report;
+import dev.quorate.internal.sim.SimCluster;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;

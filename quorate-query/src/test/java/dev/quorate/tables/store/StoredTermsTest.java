@@ -2,8 +2,11 @@ package dev.quorate.tables.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.internal.tables.LuceneFields;
+import dev.quorate.internal.tables.store.RowDocuments;
+import dev.quorate.internal.tables.store.TableChange;
+import dev.quorate.internal.tables.store.VerifiedDirectory;
 import dev.quorate.tables.Column;
-import dev.quorate.tables.LuceneFields;
 import dev.quorate.tables.Table;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -143,7 +143,7 @@ public final class Suite {
 
     private void addSearches(BuiltModule scenarios) throws IOException {
         for (String search : SEARCHES) {
-            List<String> command = scenarios.java("dev.quorate.kvsim.StoreSimMain");
+            List<String> command = scenarios.java("dev.quorate.internal.kvsim.StoreSimMain");
             command.add(
                     command.indexOf("-cp"),
                     "-Xmx" + Runtime.getRuntime().availableProcessors() + "g");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.internal.kvsim.EntityScenario;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.service.Since;

@@ -1,6 +1,6 @@
 package dev.quorate.typegen;
 
-import dev.quorate.node.json.Schema;
+import dev.quorate.internal.json.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package dev.quorate.typegen;
 
-import dev.quorate.mapping.KotlinType;
+import dev.quorate.internal.mapping.KotlinType;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;

@@ -2,8 +2,8 @@ package dev.quorate.typegen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.node.json.JsonFormats;
-import dev.quorate.node.json.JsonFormats.Use;
+import dev.quorate.internal.json.JsonFormats;
+import dev.quorate.internal.json.JsonFormats.Use;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import java.io.IOException;

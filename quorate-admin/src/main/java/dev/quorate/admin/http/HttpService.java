@@ -1,7 +1,0 @@
-package dev.quorate.admin.http;
-
-/// Some routes of the admin interface.
-public interface HttpService {
-    /// Adds the handlers of the routes.
-    void routing(HttpRules rules);
-}

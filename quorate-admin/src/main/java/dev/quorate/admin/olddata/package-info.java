@@ -1,6 +1,0 @@
-/// Reads the archives of cluster versions 2 to 4, which are sequences of files, as
-/// `docs/formats/changes.md` describes. No node writes them.
-@NullMarked
-package dev.quorate.admin.olddata;
-
-import org.jspecify.annotations.NullMarked;

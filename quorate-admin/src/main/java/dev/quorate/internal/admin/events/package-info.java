@@ -1,0 +1,5 @@
+/// The events that a node records for operators, and their file (ADR 78).
+@NullMarked
+package dev.quorate.internal.admin.events;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+package dev.quorate.internal.admin.http;
+
+/// Some routes of the admin interface.
+public interface HttpService {
+    /// Adds the handlers of the routes.
+    void routing(HttpRules rules);
+}

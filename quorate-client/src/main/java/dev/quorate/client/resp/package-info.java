@@ -1,5 +1,0 @@
-/// The part of RESP3, the protocol of Redis, that a client needs.
-@NullMarked
-package dev.quorate.client.resp;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package dev.quorate.core;
-
-/// Receives the effects of a turn, in order.
-@FunctionalInterface
-public interface NodeEffects {
-    /// Adds one effect.
-    void emit(NodeEffect effect);
-}

@@ -1,6 +1,0 @@
-/// State machines whose messages run only on the leader: the log carries the rows that a handler
-/// has changed, its *effect* (ADR 96, rules E1 to E13).
-@NullMarked
-package dev.quorate.effect;
-
-import org.jspecify.annotations.NullMarked;

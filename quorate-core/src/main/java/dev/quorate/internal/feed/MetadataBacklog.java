@@ -1,0 +1,77 @@
+package dev.quorate.internal.feed;
+
+import dev.quorate.metadata.CommittedEntry;
+import dev.quorate.metadata.MetadataState;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The state of group 0 on one node, and the last entries that led to it, without gaps. It is
+/// bounded, so a slow applier costs the node nothing. Not thread-safe.
+public final class MetadataBacklog {
+    /// Twice the entries that a node replays at a start by default.
+    private static final int ENTRIES_MAX = 8_192;
+
+    private static final long BYTES_MAX = 16 << 20;
+    private static final int DELIVERY_ENTRIES_MAX = 256;
+
+    private final int entriesMax;
+    private final TreeMap<Long, CommittedEntry> entries = new TreeMap<>();
+    private MetadataState state = MetadataState.EMPTY;
+    private long bytes;
+
+    /// Creates the backlog of a node.
+    public MetadataBacklog() {
+        this(ENTRIES_MAX);
+    }
+
+    /// Creates a backlog of another length.
+    public MetadataBacklog(int entriesMax) {
+        this.entriesMax = entriesMax;
+    }
+
+    /// The newest state.
+    public MetadataState state() {
+        return state;
+    }
+
+    /// Adds entries that the node has applied.
+    ///
+    /// @param applied empty if `next` is from a snapshot
+    public void advance(List<CommittedEntry> applied, MetadataState next) {
+        if (applied.isEmpty()) {
+            entries.clear();
+            bytes = 0;
+        }
+        for (CommittedEntry entry : applied) {
+            entries.put(entry.index(), entry);
+            bytes += entry.data().length();
+        }
+        while (entries.size() > entriesMax || bytes > BYTES_MAX) {
+            bytes -= entries.pollFirstEntry().getValue().data().length();
+        }
+        state = next;
+    }
+
+    /// What an applier at this position needs next; null if there is nothing newer.
+    ///
+    /// @param position the last index that it has applied; 0 for a new applier
+    public @Nullable Delivery after(long position) {
+        if (position >= state.index()) {
+            return null;
+        }
+        Delivery kept = position == 0 ? null : entriesAfter(position);
+        return kept == null ? new Delivery.State(state) : kept;
+    }
+
+    /// The next entries after a position; null if the first one is not kept.
+    public @Nullable Delivery entriesAfter(long position) {
+        if (!entries.containsKey(position + 1)) {
+            return null;
+        }
+        return new Delivery.Entries(
+                List.copyOf(
+                        entries.subMap(position + 1, position + 1 + DELIVERY_ENTRIES_MAX)
+                                .values()));
+    }
+}

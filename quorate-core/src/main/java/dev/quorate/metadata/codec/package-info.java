@@ -1,5 +1,0 @@
-/// The bytes of the entries and the state of group 0.
-@NullMarked
-package dev.quorate.metadata.codec;
-
-import org.jspecify.annotations.NullMarked;

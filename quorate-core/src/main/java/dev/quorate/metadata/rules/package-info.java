@@ -1,5 +1,0 @@
-/// What each entry of group 0 does to the state.
-@NullMarked
-package dev.quorate.metadata.rules;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package dev.quorate.raft;
-
-/// Collects the effects of a step, in order.
-@FunctionalInterface
-public interface Effects {
-    /// Adds one effect.
-    void emit(RaftEffect effect);
-}

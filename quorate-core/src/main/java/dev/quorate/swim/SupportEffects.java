@@ -1,8 +1,0 @@
-package dev.quorate.swim;
-
-/// Receives the effects of a step, in order.
-@FunctionalInterface
-public interface SupportEffects {
-    /// Adds one effect.
-    void emit(SupportEffect effect);
-}

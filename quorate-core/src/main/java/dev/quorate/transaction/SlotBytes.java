@@ -1,6 +1,0 @@
-package dev.quorate.transaction;
-
-import dev.quorate.types.Bytes;
-
-/// A query, command or result, and the slot that it concerns.
-public record SlotBytes(int slot, Bytes content) {}

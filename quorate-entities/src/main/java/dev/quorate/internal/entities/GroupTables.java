@@ -1,0 +1,52 @@
+package dev.quorate.internal.entities;
+
+import dev.quorate.api.StateScan;
+import dev.quorate.internal.rows.keyspace.EntityName;
+import dev.quorate.internal.rows.keyspace.KeyMarks;
+import dev.quorate.internal.rows.keyspace.RowObserver;
+import dev.quorate.internal.rows.machine.FrozenRows;
+import dev.quorate.internal.views.LastWrites;
+import java.util.Set;
+
+/// The tables of entities in one replica. Its lane calls the methods, of which none waits or fails
+/// (rule X1).
+public interface GroupTables extends RowObserver {
+    /// What they need from the machine, on its lane.
+    interface Source {
+        /// Marks the changes of some types from now on; called once at most.
+        KeyMarks mark(Set<String> types);
+
+        FrozenRows freeze();
+
+        /// A query could not read an entity. Any thread.
+        void suspect(EntityName entity);
+
+        /// The number of stored entities of a type. Any thread.
+        long count(String type);
+    }
+
+    /// A batch has ended, and the rows that were observed belong to entries up to this one.
+    void applied(long index);
+
+    /// See [dev.quorate.internal.effect.EffectEvaluator#share].
+    void share(int groups);
+
+    /// A snapshot has replaced the rows.
+    void restored();
+
+    /// The rows and their marks are durable up to an entry.
+    void durable(long index);
+
+    /// Adds the tables to a view that was just opened, and takes it over.
+    FrozenEntities view(FrozenEntities entities);
+
+    /// Adds the comparison of the indexes with their rows to a scan that was just opened.
+    StateScan scan(StateScan rows);
+
+    LastWrites lastWrites();
+
+    /// Ends the work; harmless when repeated.
+    ///
+    /// @param removes whether the indexes are deleted
+    void close(boolean removes);
+}

@@ -1,5 +1,0 @@
-/// The tables of entities in a replica: scans, marks and indexes (ADR 103). No part of the API.
-@NullMarked
-package dev.quorate.indexes.replica;
-
-import org.jspecify.annotations.NullMarked;

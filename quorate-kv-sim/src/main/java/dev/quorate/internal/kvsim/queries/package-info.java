@@ -1,0 +1,5 @@
+/// Distributed queries, on the lists of the transactions.
+@NullMarked
+package dev.quorate.internal.kvsim.queries;
+
+import org.jspecify.annotations.NullMarked;

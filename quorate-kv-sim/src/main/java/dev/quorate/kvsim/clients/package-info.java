@@ -1,5 +1,0 @@
-/// The Java client: its calls, locks and recipes over simulated sockets.
-@NullMarked
-package dev.quorate.kvsim.clients;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// What all scenarios share: the simulated processes, their engines and ports, and their operators.
-@NullMarked
-package dev.quorate.kvsim.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Entities: their effects, messages, changes of program and recovery.
-@NullMarked
-package dev.quorate.kvsim.entities;
-
-import org.jspecify.annotations.NullMarked;

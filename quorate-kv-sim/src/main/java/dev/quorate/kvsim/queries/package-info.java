@@ -1,5 +1,0 @@
-/// Distributed queries, on the lists of the transactions.
-@NullMarked
-package dev.quorate.kvsim.queries;
-
-import org.jspecify.annotations.NullMarked;

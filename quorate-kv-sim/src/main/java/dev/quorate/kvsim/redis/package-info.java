@@ -1,5 +1,0 @@
-/// Redis commands, the model that predicts their replies, and the checks of their histories.
-@NullMarked
-package dev.quorate.kvsim.redis;
-
-import org.jspecify.annotations.NullMarked;

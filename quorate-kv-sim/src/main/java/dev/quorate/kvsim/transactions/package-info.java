@@ -1,5 +1,0 @@
-/// Transactions across groups, on lists whose history is checked for serializability.
-@NullMarked
-package dev.quorate.kvsim.transactions;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Turns each command into a plan: a reply, or requests to groups.
-@NullMarked
-package dev.quorate.kv.handler;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/// The replicated key–value state of one group: execution of writes and queries, and expiry of keys
-/// at the same log position on all replicas.
-///
-/// Start with [dev.quorate.kv.state.KvStateMachine]. Depends on `api`, `kv.engine` and
-/// `kv.command`.
-@NullMarked
-package dev.quorate.kv.state;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package dev.quorate.kv.type;
-
-/// How sets or sorted sets are combined.
-enum SetOperation {
-    UNION,
-    INTERSECTION,
-    DIFFERENCE
-}

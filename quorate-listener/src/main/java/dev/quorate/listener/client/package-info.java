@@ -1,5 +1,0 @@
-/// The state of clients: sessions, plans of requests, users, memory and statistics.
-@NullMarked
-package dev.quorate.listener.client;
-
-import org.jspecify.annotations.NullMarked;

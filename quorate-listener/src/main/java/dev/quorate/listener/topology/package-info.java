@@ -1,5 +1,0 @@
-/// The cluster's addresses and slots in the terms of Redis Cluster.
-@NullMarked
-package dev.quorate.listener.topology;
-
-import org.jspecify.annotations.NullMarked;

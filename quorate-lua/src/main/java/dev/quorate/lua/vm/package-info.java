@@ -1,7 +1,0 @@
-/// Compiles the tree of a chunk to instructions and executes them, with limits.
-///
-/// Start with [dev.quorate.lua.vm.LuaMachine]. Uses `syntax`.
-@NullMarked
-package dev.quorate.lua.vm;
-
-import org.jspecify.annotations.NullMarked;

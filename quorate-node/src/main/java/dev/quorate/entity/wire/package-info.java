@@ -1,5 +1,0 @@
-/// The requests and results of entities, as logs and links carry them (`docs/formats/entity.md`).
-@NullMarked
-package dev.quorate.entity.wire;
-
-import org.jspecify.annotations.NullMarked;

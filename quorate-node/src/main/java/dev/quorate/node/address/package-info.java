@@ -1,5 +1,0 @@
-/// Network addresses as the configuration and the metadata write them.
-@NullMarked
-package dev.quorate.node.address;
-
-import org.jspecify.annotations.NullMarked;

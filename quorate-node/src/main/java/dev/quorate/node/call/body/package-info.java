@@ -1,5 +1,0 @@
-/// Runs the bodies of transactions, under locks or within one slot.
-@NullMarked
-package dev.quorate.node.call.body;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// The first start of a node with `cluster.founders`: from an empty directory to a founding ticket
-/// or a catalog.
-@NullMarked
-package dev.quorate.node.formation;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The list of the cluster's problems: what each node reports, and the rules that judge it.
-@NullMarked
-package dev.quorate.node.health;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The JSON format of services, behind [dev.quorate.node.Json]. Not a part of the API.
-@NullMarked
-package dev.quorate.node.json;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/// Taking, storing and fetching snapshots and saved states.
-///
-/// Unlike with Raft's InstallSnapshot, the follower pulls the data.
-@NullMarked
-package dev.quorate.node.snapshot;
-
-import org.jspecify.annotations.NullMarked;

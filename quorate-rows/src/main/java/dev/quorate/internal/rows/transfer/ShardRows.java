@@ -1,0 +1,64 @@
+package dev.quorate.internal.rows.transfer;
+
+import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.internal.rows.keyspace.KeyChanges;
+import dev.quorate.internal.rows.keyspace.Keyspace;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import dev.quorate.types.VShardId;
+import java.util.List;
+
+/// The commands that store and remove the keys of a vShard that moves between groups. They are
+/// created when the entry of the move is applied, and are not in logs themselves.
+public final class ShardRows {
+
+    /// First byte of these commands; that of a client's write is its version, which never gets
+    /// here.
+    private static final byte FORMAT = -1;
+
+    private static final int LOAD = 1;
+    private static final int REMOVE = 2;
+
+    /// The result of a removal that has left keys.
+    private static final Bytes MORE = Bytes.wrap(new byte[] {1});
+
+    private ShardRows() {}
+
+    public static boolean isCommand(Bytes command) {
+        return !command.isEmpty() && command.at(0) == FORMAT;
+    }
+
+    /// The command that loads a piece of a moving vShard.
+    ///
+    /// @param piece written by [KeyCopy]
+    public static Bytes loading(Bytes piece, List<Remembered> results) {
+        BytesWriter out = new BytesWriter().u8(FORMAT).u8(LOAD).bytes(piece).i32(results.size());
+        results.forEach(row -> out.bytes(row.name()).bytes(row.result()));
+        return out.finish();
+    }
+
+    public static Bytes removing(VShardId vshard) {
+        return new BytesWriter().u8(FORMAT).u8(REMOVE).i32(vshard.value()).finish();
+    }
+
+    /// Executes one of these commands.
+    ///
+    /// @param removedMax rows that one command removes
+    /// @param archived runs if a piece comes from a group that records changes for the archive
+    public static Bytes execute(
+            Bytes command, Keyspace keys, KeyChanges changes, int removedMax, Runnable archived) {
+        BytesReader in = new BytesReader(command);
+        in.u8();
+        if (in.u8() == REMOVE) {
+            VShardId vshard = new VShardId(in.i32());
+            changes.removed(vshard);
+            return keys.removeShard(vshard, removedMax) ? MORE : Bytes.EMPTY;
+        }
+        KeyCopy.load(in.bytes(), keys, changes, archived);
+        for (int left = in.count(8); left > 0; left--) {
+            keys.kept().remember(in.bytes(), in.bytes());
+        }
+        return Bytes.EMPTY;
+    }
+}

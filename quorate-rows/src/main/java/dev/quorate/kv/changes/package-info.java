@@ -1,5 +1,0 @@
-/// The changes of keys and entities that archived rows stand for, for the change feed.
-@NullMarked
-package dev.quorate.kv.changes;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// A transaction's private copy of rows: a read-through cache under its locks, and a write buffer.
-@NullMarked
-package dev.quorate.kv.fetch;
-
-import org.jspecify.annotations.NullMarked;

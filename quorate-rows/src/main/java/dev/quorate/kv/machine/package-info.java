@@ -1,5 +1,0 @@
-/// The replicated state machine on rows, which the Redis store and entities share.
-@NullMarked
-package dev.quorate.kv.machine;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/// Rows on their way into or out of a group: moves, snapshots, backups and the archive.
-///
-/// A move copies and then catches up. Recordings are change data capture, with the closed time as
-/// their watermark.
-@NullMarked
-package dev.quorate.kv.transfer;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Simulated processes, disks and network, with their faults.
-@NullMarked
-package dev.quorate.sim.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Models of logs and replicas, and the checks against them.
-@NullMarked
-package dev.quorate.sim.invariant;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Simulated clients.
-@NullMarked
-package dev.quorate.sim.workload;
-
-import org.jspecify.annotations.NullMarked;

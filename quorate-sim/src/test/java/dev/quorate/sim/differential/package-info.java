@@ -1,4 +1,0 @@
-/// Compares this implementation with another one of Raft under the same faults: where the protocol
-/// leaves no choice, both must commit the same. Start with
-/// [dev.quorate.sim.differential.DifferentialTest].
-package dev.quorate.sim.differential;

@@ -1,5 +1,0 @@
-/// The inside of the journal: segments, records, replay and reclaiming of space.
-@NullMarked
-package dev.quorate.storage.journal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/// Paced transfers of snapshots, on connections of their own.
-///
-/// The receiver controls the flow with a window that grows on long links.
-@NullMarked
-package dev.quorate.transport.bulk;
-
-import org.jspecify.annotations.NullMarked;

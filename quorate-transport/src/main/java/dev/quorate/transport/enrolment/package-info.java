@@ -1,5 +1,0 @@
-/// The protocol by which a node gets its certificate.
-@NullMarked
-package dev.quorate.transport.enrolment;
-
-import org.jspecify.annotations.NullMarked;

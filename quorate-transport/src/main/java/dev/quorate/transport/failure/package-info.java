@@ -1,5 +1,0 @@
-/// Why a connection was refused or closed, and how that is worded and logged.
-@NullMarked
-package dev.quorate.transport.failure;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,8 @@
+package dev.quorate.internal.transport;
+
+/// [HotSwapContract] over QUIC.
+class QuicHotSwapTest extends HotSwapContract {
+    QuicHotSwapTest() {
+        super(TestCluster.Kind.QUIC);
+    }
+}

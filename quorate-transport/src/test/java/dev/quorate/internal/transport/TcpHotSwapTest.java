@@ -1,0 +1,8 @@
+package dev.quorate.internal.transport;
+
+/// [HotSwapContract] over TCP with TLS.
+class TcpHotSwapTest extends HotSwapContract {
+    TcpHotSwapTest() {
+        super(TestCluster.Kind.TCP);
+    }
+}

@@ -1,0 +1,20 @@
+package dev.quorate.internal.kvsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.internal.sim.Report;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Fixed seeds; `./build seeds` runs new ones.
+@Tag("full")
+class BankScenarioTest {
+
+    @ParameterizedTest
+    @EnumSource
+    void aSeedGivesTheSameRunEachTime(BankScenario scenario) {
+        Report first = scenario.run(6);
+        assertThat(scenario.run(6)).isEqualTo(first);
+    }
+}

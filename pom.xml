@@ -16,32 +16,36 @@
 
   <modules>
     <module>quorate-bom</module>
-    <module>tests/checks</module>
-    <module>tests/quorate-fuzz</module>
-    <module>quorate-messages</module>
-    <module>quorate-client</module>
-    <module>quorate-core</module>
-    <module>quorate-storage</module>
-    <module>quorate-transport</module>
-    <module>quorate-node</module>
-    <module>quorate-listener</module>
-    <module>quorate-rows</module>
-    <module>quorate-lua</module>
-    <module>quorate-kv</module>
-    <module>quorate-admin</module>
-    <module>quorate-s3</module>
-    <module>quorate-sim</module>
-    <module>quorate-entities</module>
-    <module>quorate-query</module>
-    <module>quorate-indexes</module>
-    <module>quorate-spring-boot-starter</module>
-    <module>quorate-kv-sim</module>
+    <module>dev/checks</module>
+    <module>dev/quorate-fuzz</module>
+    <module>cluster/quorate-messages</module>
+    <module>access/quorate-client</module>
+    <module>cluster/quorate-core</module>
+    <module>cluster/quorate-storage</module>
+    <module>cluster/quorate-transport</module>
+    <module>cluster/quorate-services</module>
+    <module>cluster/quorate-json</module>
+    <module>cluster/quorate-node</module>
+    <module>state/quorate-backup</module>
+    <module>access/quorate-listener</module>
+    <module>state/quorate-rows</module>
+    <module>access/quorate-lua</module>
+    <module>access/quorate-kv</module>
+    <module>access/quorate-admin</module>
+    <module>state/quorate-s3</module>
+    <module>testkit/quorate-sim</module>
+    <module>state/quorate-entities</module>
+    <module>state/quorate-query</module>
+    <module>state/quorate-indexes</module>
+    <module>access/quorate-spring-boot-starter</module>
+    <module>testkit/quorate-kv-sim</module>
+    <module>dev/cluster-scenarios</module>
     <module>quorate-app</module>
-    <module>tests/scenarios</module>
-    <module>tests/tutorial</module>
-    <module>tests/types</module>
-    <module>quorate-bench</module>
-    <module>quorate-peers</module>
+    <module>dev/scenarios</module>
+    <module>dev/tutorial</module>
+    <module>dev/types</module>
+    <module>dev/quorate-bench</module>
+    <module>dev/quorate-peers</module>
     <module>examples</module>
   </modules>
 
@@ -93,8 +97,9 @@
     <simulation.args>-Xms1g -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</simulation.args>
     <!-- added for the seeds, which compute for minutes in the second tier -->
     <scenarios.args/>
-    <!-- a class to document in a jar without API, because public repositories want Javadoc of each -->
-    <javadoc.substitute>none</javadoc.substitute>
+    <!-- the API; a jar without any names one class, because public repositories want Javadoc of each -->
+    <javadoc.include>dev/quorate/**/*.java</javadoc.include>
+    <javadoc.exclude>**/internal/**</javadoc.exclude>
     <!-- the archives and packages of quorate-app; the profiles `full` and `release` make them -->
     <archives.phase>none</archives.phase>
     <!-- Failsafe does not read -DskipTests itself -->
@@ -443,77 +448,13 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
               <doclint>none</doclint>
-              <!-- the API: ArchitectureTest compares this list with ApiSurface -->
-              <sourceFileIncludes>
-                <include>dev/quorate/admin/NodeAdmin.java</include>
-                <include>dev/quorate/admin/NodeMetrics.java</include>
-                <include>dev/quorate/api/*.java</include>
-                <include>dev/quorate/changes/*.java</include>
-                <include>dev/quorate/check/CheckRecord.java</include>
-                <include>dev/quorate/check/Mismatch.java</include>
-                <include>dev/quorate/check/Repair.java</include>
-                <include>dev/quorate/client/*.java</include>
-                <include>dev/quorate/entities/*.java</include>
-                <include>dev/quorate/entity/*.java</include>
-                <include>dev/quorate/indexes/*.java</include>
-                <include>dev/quorate/kv/KeyWatch.java</include>
-                <include>dev/quorate/kv/KvStateMachines.java</include>
-                <include>dev/quorate/kv/command/KeyChange.java</include>
-                <include>dev/quorate/kv/command/KvQuery.java</include>
-                <include>dev/quorate/kv/command/QueryCodec.java</include>
-                <include>dev/quorate/kvsim/EntitySimulation.java</include>
-                <include>dev/quorate/listener/*.java</include>
-                <include>dev/quorate/lock/*.java</include>
-                <include>dev/quorate/message/*.java</include>
-                <include>dev/quorate/internal/metadata/CacheApplier.java</include>
-                <include>dev/quorate/metadata/CatalogChange.java</include>
-                <include>dev/quorate/metadata/CatalogHistory.java</include>
-                <include>dev/quorate/internal/metadata/ClosedState.java</include>
-                <include>dev/quorate/metadata/CommittedEntry.java</include>
-                <include>dev/quorate/metadata/DecisionLog.java</include>
-                <include>dev/quorate/metadata/DescriptorId.java</include>
-                <include>dev/quorate/metadata/DescriptorLease.java</include>
-                <include>dev/quorate/metadata/Founding.java</include>
-                <include>dev/quorate/metadata/MetadataApplier.java</include>
-                <include>dev/quorate/internal/metadata/MetadataCache.java</include>
-                <include>dev/quorate/metadata/MetadataEntry.java</include>
-                <include>dev/quorate/metadata/MetadataState.java</include>
-                <include>dev/quorate/metadata/MetadataView.java</include>
-                <include>dev/quorate/metadata/MigrationChange.java</include>
-                <include>dev/quorate/internal/metadata/NodeBoot.java</include>
-                <include>dev/quorate/metadata/RestoreState.java</include>
-                <include>dev/quorate/metadata/RoutingChange.java</include>
-                <include>dev/quorate/internal/metadata/StandbyState.java</include>
-                <include>dev/quorate/metadata/TopologyChange.java</include>
-                <include>dev/quorate/node/*.java</include>
-                <include>dev/quorate/node/config/*.java</include>
-                <include>dev/quorate/node/coordination/*.java</include>
-                <include>dev/quorate/node/directory/StartRefused.java</include>
-                <include>dev/quorate/node/recovery/ClusterRecovery.java</include>
-                <include>dev/quorate/node/recovery/StoppedMachines.java</include>
-                <include>dev/quorate/query/*.java</include>
-                <include>dev/quorate/service/*.java</include>
-                <include>dev/quorate/sim/OperationContract.java</include>
-                <include>dev/quorate/sim/ServiceSimulation.java</include>
-                <include>dev/quorate/sim/StateMachineContract.java</include>
-                <include>dev/quorate/sim/TestCluster.java</include>
-                <include>dev/quorate/spring/*.java</include>
-                <include>dev/quorate/tables/*.java</include>
-                <include>dev/quorate/tables/array/*.java</include>
-                <include>dev/quorate/tables/graph/*.java</include>
-                <include>dev/quorate/tables/relation/*.java</include>
-                <include>dev/quorate/tables/search/*.java</include>
-                <include>dev/quorate/tables/series/*.java</include>
-                <include>dev/quorate/tables/store/*.java</include>
-                <include>dev/quorate/transport/JoinToken.java</include>
-                <include>dev/quorate/types/*.java</include>
-                <include>${javadoc.substitute}</include>
-              </sourceFileIncludes>
+              <sourceFileIncludes><include>${javadoc.include}</include></sourceFileIncludes>
+              <sourceFileExcludes><exclude>${javadoc.exclude}</exclude></sourceFileExcludes>
               <!-- the module's own jar, for the classes whose sources are left out -->
               <additionalDependencies>
                 <additionalDependency><groupId>${project.groupId}</groupId><artifactId>${project.artifactId}</artifactId><version>${project.version}</version></additionalDependency>
               </additionalDependencies>
-              <!-- the API is a list of files, without the module descriptors -->
+              <!-- on the class path, since a descriptor also names the internal packages -->
               <legacyMode>true</legacyMode>
               <quiet>true</quiet>
               <jarOutputDirectory>${project.build.directory}/attached</jarOutputDirectory>

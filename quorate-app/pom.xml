@@ -11,6 +11,8 @@
   <description>The quorate command and the ready-to-run node.</description>
 
   <properties>
+    <!-- a program, whose classes are no API -->
+    <javadoc.include>none</javadoc.include>
     <program.classpath>${project.build.directory}/${project.build.finalName}.jar${path.separator}${project.build.directory}/lib/*</program.classpath>
     <crash.rounds>5</crash.rounds>
     <tests.parallel>true</tests.parallel>

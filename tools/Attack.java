@@ -38,6 +38,7 @@ final class Attack {
 
     static final String KILLED = "killed";
 
+    private static final Path ROOT = Path.of(System.getProperty("quorate.root", ""));
     private static final Path TESTS = Path.of("src/test/java/dev/quorate");
 
     /// Seeds of a mutant's own scenario for each round: some bugs need hundreds.
@@ -202,7 +203,7 @@ final class Attack {
     }
 
     private static String topPackage(String type) {
-        return type.split("\\.")[0];
+        return type.replaceFirst("^internal\\.", "").split("\\.")[0];
     }
 
     private static Path sourceOf(String test) {
@@ -261,9 +262,9 @@ final class Attack {
     }
 
     private void simulate(List<String> scenarios, long firstSeed, int seeds) {
-        Stream.of("quorate-sim", "tests/scenarios")
+        Stream.of("cluster-scenarios", "scenarios")
                 .flatMap(module ->
-                        read(Path.of("..", module, "src/test/resources/regressions.txt")).lines())
+                        read(ROOT.resolve("dev").resolve(module).resolve( "src/test/resources/regressions.txt")).lines())
                 .map(line -> line.split(" +", 3))
                 .filter(words -> scenarios.contains(words[0]))
                 .forEach(words -> check("sim " + words[0] + " " + words[1]));

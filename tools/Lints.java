@@ -11,9 +11,8 @@ import java.util.stream.Stream;
 ///
 /// Run by `./build check` in the repository's root, after Maven has written the class paths.
 final class Lints {
-    /// InvalidBlockTag rejects the standard tag `@hidden`.
     private static final String MAIN =
-            "-Xplugin:ErrorProne -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR"
+            "-Xplugin:ErrorProne  -Xep:NullAway:ERROR"
                     + " -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true";
 
     /// A null in a test shows itself when the test runs.

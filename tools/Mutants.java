@@ -29,6 +29,30 @@ final class Mutants {
             Path.of("target/mutants", "run-" + ProcessHandle.current().pid()).toAbsolutePath();
 
     /// The check that has last killed each mutant. It is tried first, which saves the search.
+    private static final String TEST_CLASSES = "target/test-classes";
+
+    /// The module with the tests of another one: rows and the listener are tested by commands of Redis.
+    private static final Map<String, String> TESTED_IN =
+            Map.of(
+                    "state/quorate-rows", "access/quorate-kv",
+                    "access/quorate-listener", "access/quorate-kv",
+                    "cluster/quorate-messages", "access/quorate-client",
+                    "testkit/quorate-sim", "dev/cluster-scenarios",
+                    "testkit/quorate-kv-sim", "dev/scenarios");
+
+    private static final List<String> FURTHER_TESTS =
+            List.of(
+                    "cluster/quorate-core",
+                    "cluster/quorate-services",
+                    "cluster/quorate-json",
+                    "cluster/quorate-node",
+                    "state/quorate-backup",
+                    "state/quorate-entities",
+                    "access/quorate-admin",
+                    "dev/cluster-scenarios",
+                    "dev/scenarios",
+                    "dev/types");
+
     private static final Path KILLERS = Path.of("tools/mutant-killers.txt");
 
     /// In CI only the recorded killer is tried, because a search can take an hour.
@@ -277,31 +301,18 @@ final class Mutants {
     private static String attack(String name, String module, List<String> arguments)
             throws Exception {
         Path home = WORK.resolve(name);
-        StringBuilder classPath =
-                new StringBuilder(home.resolve("classes") + ":target/test-classes");
-        // most tests of rows and of the listener use the commands of Redis
-        boolean isBelowStore = module.equals("quorate-rows") || module.equals("quorate-listener");
-        classPath.append(isBelowStore ? ":../" + module + "/target/test-classes" : "");
-        // the messages have no tests of their own
-        String tested = module.equals("quorate-messages") ? "quorate-client" : module;
-        // the timers in rows, and the calls of a node, are tested with entities
-        if (module.equals("quorate-rows") || module.equals("quorate-node")) {
-            classPath.append(":../quorate-entities/target/test-classes");
+        Path tested = Path.of(TESTED_IN.getOrDefault(module, module));
+        List<Path> entries = new ArrayList<>(List.of(home.resolve("classes"), tested.resolve(TEST_CLASSES)));
+        // tests of other modules can only be recorded as killers
+        Stream.concat(Stream.of(module), FURTHER_TESTS.stream())
+                .forEach(other -> entries.add(Path.of(other, TEST_CLASSES)));
+        String libraries = System.getProperty("java.class.path");
+        if (module.matches(".*-(json|node)")) {
+            // the changes of classes need compilers
+            libraries += ":" + Files.readString(Path.of("dev/types/target/test.classpath")).strip();
         }
-        // these hold simulations that are no scenarios, and can only be recorded as killers
-        classPath.append(":../tests/scenarios/target/test-classes");
-        if (module.equals("quorate-core")) {
-            classPath.append(":../quorate-sim/target/test-classes");
-        }
-        for (String own : System.getProperty("java.class.path").split(":")) {
-            classPath.append(':').append(Path.of(own).toAbsolutePath());
-        }
-        // the changes of classes need a compiler, and can only be recorded as killers, too
-        if (module.equals("quorate-node")) {
-            classPath.append(":../tests/types/target/test-classes:");
-            classPath.append(
-                    Files.readString(Path.of("tests/types/target/test.classpath")).strip());
-        }
+        Stream.of(libraries.split(":")).map(Path::of).forEach(entries::add);
+        String classPath = SourceTree.join(entries.stream().map(Path::toAbsolutePath));
         List<String> command =
                 new ArrayList<>(
                         List.of(
@@ -310,11 +321,12 @@ final class Mutants {
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",
                                 "-XX:ReservedCodeCacheSize=128m",
+                                "-Dquorate.root=" + Path.of("").toAbsolutePath(),
                                 "-XX:ErrorFile=" + home.resolve("crash.log"),
                                 "-Djava.io.tmpdir=" + Files.createDirectories(home.resolve("tmp")),
-                                "-Djava.library.path=../quorate-app/target/native",
+                                "-Djava.library.path=" + Path.of("quorate-app/target/native").toAbsolutePath(),
                                 "-cp",
-                                classPath.toString(),
+                                classPath,
                                 "Attack",
                                 home.resolve("result").toString()));
         if (arguments.getFirst().equals(Attack.REPLAY)) {
@@ -324,7 +336,7 @@ final class Mutants {
         Path output = home.resolve("output");
         ProcessBuilder process =
                 new ProcessBuilder(command)
-                        .directory(Path.of(isBelowStore ? "quorate-kv" : tested).toFile())
+                        .directory(tested.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile());
         process.environment().put("LC_ALL", "C.UTF-8");

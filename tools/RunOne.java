@@ -28,7 +28,7 @@ final class RunOne {
     }
 
     private int runSeed(List<String> words) throws IOException, InterruptedException {
-        SourceTree simulator = treeOf("quorate-kv-sim");
+        SourceTree simulator = treeOf("scenarios");
         List<String> arguments = new ArrayList<>(List.of("dev.quorate.internal.kvsim.StoreSimMain", "--scenario", words.getFirst(), "--seed"));
         arguments.addAll(words.subList(1, words.size()));
         return run(simulator, Path.of("").toAbsolutePath(), arguments);

@@ -1,11 +1,10 @@
 #!/usr/bin/env bash
 # Runs tools/Mutants.java on the compiled modules, for ./build; --prepare compiles it. Needs JAVA_HOME.
 set -euo pipefail
-classpath=$(cat quorate-storage/target/test.classpath)
-classpath=quorate-app/target/classes:quorate-kv-sim/target/classes:quorate-query/target/classes:quorate-indexes/target/classes:$classpath
-for module in quorate-app quorate-query quorate-indexes; do
+classpath=quorate-app/target/classes:dev/scenarios/target/classes:$(cat cluster/quorate-storage/target/test.classpath)
+for module in quorate-app state/quorate-query state/quorate-indexes dev/scenarios; do
     # with the bridge, the JDK logs a stack trace for each process that is started
-    classpath=$classpath:$(sed 's/[^:]*slf4j-jdk-platform-logging[^:]*//' $module/target/test.classpath)
+    classpath=$classpath:$(sed -E 's/[^:]*slf4j-(jdk-platform-logging|nop)[^:]*//g' $module/target/test.classpath)
 done
 if [ "$*" = --prepare ]; then
     rm -rf target/mutants

@@ -26,7 +26,7 @@ export_sources() {
 
 maven() {
     mvn -q -B -Dmaven.test.skip -Dmaven.install.skip -Dspotless.check.skip \
-        -pl "!tests/checks,!tests/scenarios,!tests/tutorial,!tests/types,!examples,!quorate-bench,!quorate-peers${also_without:-}" "$@"
+        -pl "!dev/checks,!dev/cluster-scenarios,!dev/scenarios,!dev/tutorial,!dev/types,!examples,!dev/quorate-bench,!dev/quorate-peers${also_without:-}" "$@"
 }
 
 assemble() { # DIRECTORY [MAVEN_ARGUMENT...]: builds the exported sources into it
@@ -55,7 +55,7 @@ assemble() { # DIRECTORY [MAVEN_ARGUMENT...]: builds the exported sources into i
 name_owner() { # NAMESPACE URL
     local pom owner="<url>$2</url><scm><url>$2</url><connection>scm:git:$2.git</connection></scm>"
     owner+="<developers><developer><name>The maintainers of Quorate</name><url>$2</url></developer></developers>"
-    for pom in pom.xml ./*/pom.xml tests/*/pom.xml; do
+    for pom in pom.xml ./*/pom.xml ./*/*/pom.xml; do
         sed -e "s#>dev\.quorate</groupId>#>$1</groupId>#g; s#>dev\.quorate</excludeGroupIds>#>$1</excludeGroupIds>#" \
             -e "s#^  <licenses>#  $owner<licenses>#" "$pom" >"$work/pom.xml"
         mv "$work/pom.xml" "$pom"
@@ -83,7 +83,7 @@ case $command in
         done
         diff "$release/SHA256SUMS" "$work/again/SHA256SUMS" || fail "two builds differ in these files." 1
         cd "$root"
-        mvn -B verify -pl tests/tutorial -am -Dtest=none -Dit.test=TutorialIT -Dtutorial.repository="file://$release/maven" \
+        mvn -B verify -pl dev/tutorial -am -Dtest=none -Dit.test=TutorialIT -Dtutorial.repository="file://$release/maven" \
             -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
         echo "Two builds are equal, and the tutorial runs with Maven and Gradle." ;;
     signed-release)

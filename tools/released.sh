@@ -38,7 +38,8 @@ cd "$work"
 mvn -q -B -Dfast -Dexec.skip -Dmaven.test.skip -Dspotless.check.skip -pl quorate-app,examples -am package >&2 ||
     fail "its Maven build has failed."
 
-for classes in quorate-*/target/classes; do
+# releases up to 0.4.0 have their modules in the root
+for classes in $(find . -maxdepth 4 -path '*/quorate-*/target/classes' ! -path './dev/*'); do
     cp -r "$classes/." classes
 done
 rm -f classes/module-info.class

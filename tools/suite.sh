@@ -20,7 +20,7 @@ echo "programs: $SECONDS s"
 
 # Another build may have replaced the classes since, with those of other sources.
 if [ "$(cat "$home/built" 2>/dev/null)" != "$sources" ] ||
-    [ -n "$(find ./*/target/{classes,test-classes,lib} tests/*/target/{classes,test-classes} -newer "$home/built" -print -quit)" ]; then
+    [ -n "$(find ./{,*/}*/target/{classes,test-classes,lib} -newer "$home/built" -print -quit)" ]; then
     began=$SECONDS
     rm -f "$home/built"
     mvn -q -B -Pfull -DskipTests -Dspotless.check.skip -Dmaven.compiler.useIncrementalCompilation=$recompiles verify \
@@ -32,5 +32,5 @@ if [ "$(cat "$home/built" 2>/dev/null)" != "$sources" ] ||
 fi
 
 trap 'echo "programs, build and parts: $SECONDS s"' EXIT
-"$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "tests/checks/target/classes:$(cat tests/checks/target/test.classpath)" \
+"$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "dev/checks/target/classes:$(cat dev/checks/target/test.classpath)" \
     dev.quorate.suite.Suite "$sources" "$all" "$@"

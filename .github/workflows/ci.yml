@@ -36,7 +36,7 @@ jobs:
       - run: mvn -B verify
       - name: The README's first command and the tutorial, with real processes
         run: >-
-          mvn -B verify -pl quorate-app,tests/tutorial -am -Dtest=none -Dit.test=DevIT,TutorialIT
+          mvn -B verify -pl quorate-app,dev/tutorial -am -Dtest=none -Dit.test=DevIT,TutorialIT
           -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
 
   # the `quorate` command and its tests need a shell, so this tests the libraries

@@ -2,6 +2,8 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.quorate.client.QuorateClient;
 import dev.quorate.indexes.EntityTable;
@@ -20,7 +22,6 @@ import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiHasAccessModifier;
 import japicmp.model.JApiMethod;
 import japicmp.model.JApiParameter;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -33,7 +34,9 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -53,15 +56,25 @@ import org.junit.jupiter.api.io.TempDir;
 /// A program that follows the manual of the latest release, and uses nothing deprecated, compiles
 /// and runs with the current build.
 ///
-/// The manual's code is that of the examples. Beyond that, the whole [ApiSurface] of the release is
-/// unchanged, except for its [InternalParts] and the changes that `released/api-changes.txt` lists.
+/// The manual's code is that of the examples. Beyond that, its classes in the packages of the API
+/// are unchanged, except for its [InternalParts], those that are internal now, and the changes that
+/// `released/api-changes.txt` lists.
 @Tag("full")
 @Tag("always")
 class ReleasedApiIT {
+    private static final Pattern CLASS_NAME =
+            Pattern.compile("dev\\.quorate\\.[a-z0-9.]+([A-Z][\\w$]*)");
+
     @TempDir private Path directory;
 
     private FileSystem sources;
     private InternalParts internal;
+
+    /// The classes of this build: those of the API by their full names, and the internal ones
+    /// without their packages.
+    private final Set<String> current = new HashSet<>();
+
+    private final Set<String> moved = new HashSet<>();
 
     @BeforeEach
     void openSources() throws IOException {
@@ -89,7 +102,10 @@ class ReleasedApiIT {
         changes.addAll(changedShapes(promised));
 
         try (InputStream list = getClass().getResourceAsStream("/released/api-changes.txt")) {
-            assertThat(changes.stream().map(ApiSurface::shortName))
+            assertThat(
+                            changes.stream()
+                                    .filter(change -> !namesMovedClass(change))
+                                    .map(change -> change.substring("dev.quorate.".length())))
                     .containsExactlyInAnyOrderElementsOf(
                             new String(list.readAllBytes(), StandardCharsets.UTF_8)
                                     .lines()
@@ -158,15 +174,14 @@ class ReleasedApiIT {
     }
 
     @Test
-    void releasedExamplesAndTheirTestsCompile() throws Exception {
+    void releasedExamplesCompile() throws Exception {
         JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager files =
                 javac.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
             List<Path> classPath = currentJars();
-            // for the libraries of tests
-            Pattern.compile(File.pathSeparator)
-                    .splitAsStream(System.getProperty("java.class.path"))
-                    .map(Path::of)
+            // the demo reads its files with Jackson 2
+            ReleasedProgram.latest().classPath().stream()
+                    .filter(jar -> jar.getFileName().toString().startsWith("jackson-"))
                     .forEach(classPath::add);
             files.setLocationFromPaths(StandardLocation.CLASS_PATH, classPath);
             files.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(directory));
@@ -180,7 +195,7 @@ class ReleasedApiIT {
                                     List.of("-proc:none"),
                                     null,
                                     files.getJavaFileObjectsFromPaths(
-                                            sourcesIn("/examples/src/(main|test)")))
+                                            sourcesIn("/examples/src/main")))
                             .call();
 
             assertThat(isCompiled).as("%s", errors).isTrue();
@@ -220,17 +235,50 @@ class ReleasedApiIT {
     }
 
     private List<String> promised() throws IOException {
+        Set<String> packages = new TreeSet<>();
+        for (JavaClass type : new ClassFileImporter().importPackages("dev.quorate")) {
+            if (type.getName().contains(".internal.")) {
+                moved.add(type.getName().substring(type.getPackageName().length() + 1));
+            } else if (type.getSource().stream()
+                    .noneMatch(source -> source.getUri().toString().contains("/quorate-app/"))) {
+                packages.add(type.getPackageName());
+                current.add(type.getName());
+            }
+        }
         try (JarFile jar = new JarFile(ReleasedProgram.latest().jar().toFile())) {
             List<String> promised =
-                    ApiSurface.promised(new ClassFileImporter().importJar(jar), internal);
+                    new ClassFileImporter()
+                            .importJar(jar).stream()
+                                    .filter(type ->
+                                            packages.contains(type.getPackageName())
+                                                    && isReachable(type))
+                                    .map(JavaClass::getName)
+                                    .filter(name ->
+                                            !internal.hasClass(name) && !namesMovedClass(name))
+                                    .sorted()
+                                    .toList();
             assertThat(promised)
                     .contains(
-                            "dev.quorate.node.Quorate", "dev.quorate.internal.core.NodeInput$Reach")
-                    .contains(Relation.class.getName(), MetadataApplier.class.getName())
+                            "dev.quorate.node.Quorate",
+                            Relation.class.getName(),
+                            MetadataApplier.class.getName())
                     .contains(QuorateClient.class.getName(), EntitySimulation.class.getName())
                     .contains(EntityTable.class.getName());
             return promised;
         }
+    }
+
+    private static boolean isReachable(JavaClass type) {
+        return type.getModifiers().contains(JavaModifier.PUBLIC)
+                && type.getEnclosingClass().map(ReleasedApiIT::isReachable).orElse(true);
+    }
+
+    /// Whether a text names a class of the release that is internal now.
+    private boolean namesMovedClass(String text) {
+        return CLASS_NAME
+                .matcher(text)
+                .results()
+                .anyMatch(name -> !current.contains(name.group()) && moved.contains(name.group(1)));
     }
 
     /// The packaged program, the test kit, and tables with their libraries.

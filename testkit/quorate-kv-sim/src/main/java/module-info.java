@@ -1,0 +1,10 @@
+import org.jspecify.annotations.NullMarked;
+
+/// The test kit for entities.
+@NullMarked
+module dev.quorate.kvsim {
+    requires transitive dev.quorate.entities;
+    requires transitive dev.quorate.sim;
+
+    exports dev.quorate.kvsim;
+}

@@ -1,0 +1,5 @@
+/// Simulated clients.
+@NullMarked
+package dev.quorate.internal.sim.workload;
+
+import org.jspecify.annotations.NullMarked;

@@ -12,5 +12,6 @@ module dev.quorate.json {
             dev.quorate.backup,
             dev.quorate.entities,
             dev.quorate.indexes,
-            dev.quorate.node;
+            dev.quorate.node,
+            dev.quorate.tables;
 }

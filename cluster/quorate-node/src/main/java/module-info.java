@@ -4,11 +4,11 @@ import org.jspecify.annotations.NullMarked;
 /// `tools.jackson.databind`.
 @NullMarked
 module dev.quorate.node {
-    requires transitive dev.quorate.message;
     requires transitive dev.quorate.core;
+    requires transitive dev.quorate.json;
+    requires transitive dev.quorate.message;
     requires transitive dev.quorate.storage;
     requires transitive dev.quorate.transport;
-    requires transitive dev.quorate.json;
     requires io.netty.common;
     requires java.management;
     requires jdk.management;

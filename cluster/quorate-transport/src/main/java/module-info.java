@@ -24,7 +24,8 @@ module dev.quorate.transport {
             dev.quorate.node,
             quorate.app;
     exports dev.quorate.internal.transport.bulk to
-            dev.quorate.entities;
+            dev.quorate.entities,
+            dev.quorate.node;
     exports dev.quorate.internal.transport.enrolment to
             dev.quorate.node;
     exports dev.quorate.internal.transport.failure to

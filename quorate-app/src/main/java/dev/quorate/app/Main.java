@@ -41,6 +41,7 @@ import dev.quorate.app.cli.UserCommand;
 import dev.quorate.app.cli.VShardsCommand;
 import dev.quorate.app.cli.WhatIfCommand;
 import dev.quorate.app.cli.WhyCommand;
+import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.TerminalWriter;
 import dev.quorate.internal.node.config.Settings;
 import dev.quorate.internal.types.PrintableText;
@@ -75,8 +76,6 @@ import picocli.CommandLine.Spec;
                     + " measures performance.",
         })
 public final class Main implements Runnable {
-    /// Exit code of a failed command; standard error has the reason.
-    public static final int FAILED = 1;
 
     private static final List<Class<?>> COMMANDS =
             List.of(
@@ -234,7 +233,7 @@ public final class Main implements Runnable {
                 err.println("    at " + frame);
             }
         }
-        return FAILED;
+        return CommandFailure.FAILED;
     }
 
     /// Reports a missing command.

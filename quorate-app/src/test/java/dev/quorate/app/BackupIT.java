@@ -3,6 +3,7 @@ package dev.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.internal.types.Limits;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -226,14 +227,14 @@ class BackupIT {
             Path damaged = directory.resolve("damaged");
             copy(backup, damaged);
             Files.writeString(damaged.resolve("SHA256SUMS"), "");
-            assertThat(run(Main.FAILED, "restore", damaged.toString(), "--dir", home))
+            assertThat(run(CommandFailure.FAILED, "restore", damaged.toString(), "--dir", home))
                     .contains(damaged.resolve("SHA256SUMS") + " is missing or damaged");
 
             assertThat(run(0, "restore", "--verify", backup.getParent().toString()))
                     .hasLineCount(3)
                     .contains(backup + " is complete")
                     .contains("With --at: any moment from ");
-            assertThat(run(Main.FAILED, "restore", backup.toString(), "--dir", home))
+            assertThat(run(CommandFailure.FAILED, "restore", backup.toString(), "--dir", home))
                     .contains("`--at backup` for only the backup");
             assertThat(run(0, "restore", backup.toString(), "--at", "backup", "--dir", home))
                     .contains("that you have revoked since");
@@ -245,7 +246,13 @@ class BackupIT {
                 jedis.set("old", "changed");
                 assertThat(jedis.get("old")).isEqualTo("changed");
             }
-            assertThat(run(Main.FAILED, "restore", backup.getParent().toString(), "--dir", home))
+            assertThat(
+                            run(
+                                    CommandFailure.FAILED,
+                                    "restore",
+                                    backup.getParent().toString(),
+                                    "--dir",
+                                    home))
                     .contains("only be restored into a cluster without data");
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.internal.boundary.DamagedData;
 import dev.quorate.internal.enrolment.IdentityConflicts;
 import dev.quorate.internal.kv.state.KvStateMachine;
@@ -100,7 +101,7 @@ class ClusterRemediesIT {
 
             Files.writeString(file, "third\n");
             Fleet.Ran stale = fleet.run(1, "user", "reset-default");
-            stale.expect(Main.FAILED);
+            stale.expect(CommandFailure.FAILED);
             assertThat(stale.errors()).contains("read it only at their start");
         }
     }
@@ -148,7 +149,7 @@ class ClusterRemediesIT {
                             "user add bob --role admin",
                             "leave")) {
                 Fleet.Ran ran = Fleet.run(home, command.split(" ", -1));
-                ran.expect(Main.FAILED);
+                ran.expect(CommandFailure.FAILED);
                 assertThat(ran.errors()).as(command).contains("belongs to node 1 of cluster");
             }
             assertThat(other.run(1, "user", "list").expect(0)).doesNotContain("bob");
@@ -242,7 +243,7 @@ class ClusterRemediesIT {
             String[] recovery = {"recover", "--apply", "--lost", "1,2", "--revoke-users", "none"};
             for (String[] command : List.of(new String[] {"recover"}, recovery)) {
                 Fleet.Ran refused = fleet.run(3, command);
-                refused.expect(Main.FAILED);
+                refused.expect(CommandFailure.FAILED);
                 assertThat(refused.errors()).contains("are not lost, but answer: 1,2");
             }
 

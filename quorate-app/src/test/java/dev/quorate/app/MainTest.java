@@ -2,6 +2,7 @@ package dev.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.DevClusterDirectory;
 import dev.quorate.app.cluster.DevOptions;
 import dev.quorate.internal.node.config.SettingKey;
@@ -108,7 +109,8 @@ class MainTest {
     @Test
     void waitForAClusterEndsAfterTheGivenTime() {
         String nothing = "127.0.0.1:1";
-        assertThat(run("status", "--admin", nothing, "--wait", "300ms")).isEqualTo(Main.FAILED);
+        assertThat(run("status", "--admin", nothing, "--wait", "300ms"))
+                .isEqualTo(CommandFailure.FAILED);
         assertThat(err.toString()).contains("No node of the cluster answers", nothing);
     }
 
@@ -175,7 +177,7 @@ class MainTest {
     @Test
     void impossibleNumberOfFoundersIsReported() {
         String home = directory.resolve("dev").toString();
-        assertThat(run("dev", "--nodes", "4", "--dir", home)).isEqualTo(Main.FAILED);
+        assertThat(run("dev", "--nodes", "4", "--dir", home)).isEqualTo(CommandFailure.FAILED);
         assertThat(err.toString())
                 .startsWith("quorate: No cluster was created: 4 nodes cannot found a cluster")
                 .contains("found it with 3 nodes, and join the others.")

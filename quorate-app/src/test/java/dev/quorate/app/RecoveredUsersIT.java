@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.internal.node.directory.NodeDirectory;
 import java.io.OutputStream;
@@ -82,16 +83,16 @@ class RecoveredUsersIT {
 
     private static void mistakesChangeNothing(Fleet fleet) throws Exception {
         assertThat(refusal(fleet, "amy")).contains("no user amy; their users are admin:amy");
-        fleet.run(3, "recover", "--revoke-users", "amy").expect(Main.FAILED);
+        fleet.run(3, "recover", "--revoke-users", "amy").expect(CommandFailure.FAILED);
         assertThat(fleet.run(3, "recover", "--revoke-users", "all").expect(0))
                 .contains("admin:bob will be removed", "a new password", "Nothing was changed")
                 .contains("quorate cert show");
         assertThat(refusal(fleet, "")).contains("name the users to revoke");
         assertThat(refusal(fleet, "none,admin:amy")).contains("no user none");
         assertThat(refusal(fleet, "redis:a,b")).contains("no remaining Redis user may run ACL");
-        assertThat(onTerminal(fleet.home(3), "\ny\n", Main.FAILED))
+        assertThat(onTerminal(fleet.home(3), "\ny\n", CommandFailure.FAILED))
                 .contains("Users to revoke", "Nothing was changed");
-        assertThat(onTerminal(fleet.home(3), "all\nn\n", Main.FAILED))
+        assertThat(onTerminal(fleet.home(3), "all\nn\n", CommandFailure.FAILED))
                 .contains("Nothing was changed");
         assertThat(fleet.run(3, "recover").expect(0))
                 .contains("add --apply --lost 1,2 --revoke-users NAMES");
@@ -110,7 +111,7 @@ class RecoveredUsersIT {
 
             Fleet.Ran undecided = fleet.run(3, "recover", "--apply", "--lost", "1,2", "--yes");
 
-            undecided.expect(Main.FAILED);
+            undecided.expect(CommandFailure.FAILED);
             assertThat(undecided.errors()).contains("Nothing was changed", "--revoke-users");
             String out = recover(fleet, "all").expect(0);
             fleet.start(3);
@@ -148,7 +149,7 @@ class RecoveredUsersIT {
             loseRevocations(fleet);
             // the copy of the directory fails at this, after the decision was saved
             Path loop = Files.createSymbolicLink(fleet.home(3).resolve("loop"), fleet.home(3));
-            String out = recover(fleet, "redis:default").expect(Main.FAILED);
+            String out = recover(fleet, "redis:default").expect(CommandFailure.FAILED);
             assertThat(new NodeDirectory(fleet.home(3)).recovery()).exists();
             Files.delete(loop);
 
@@ -174,7 +175,7 @@ class RecoveredUsersIT {
 
     private static String refusal(Fleet fleet, String users) {
         Fleet.Ran ran = recover(fleet, users);
-        ran.expect(Main.FAILED);
+        ran.expect(CommandFailure.FAILED);
         return ran.errors();
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.cluster.FreePorts;
 import dev.quorate.app.cluster.JavaCommand;
 import dev.quorate.app.cluster.NodeProcess;
@@ -165,7 +166,7 @@ class RecoveryIT {
                 .hasSize(GROUPS + 1)
                 .allSatisfy(group -> assertThat(group.state()).isEqualTo("incomplete"));
 
-        run(Main.FAILED, "recover", "--dir", dir, "--apply", "--lost", "2");
+        run(CommandFailure.FAILED, "recover", "--dir", dir, "--apply", "--lost", "2");
         NodeDirectory directory = new NodeDirectory(home);
         for (int millis = 600; !Files.exists(directory.recovery()); millis += 100) {
             Process killed =

@@ -40,6 +40,10 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @Conditional(QuorateClientAutoConfiguration.HasAddresses.class)
 @EnableConfigurationProperties(QuorateClientProperties.class)
 public class QuorateClientAutoConfiguration {
+
+    /// For Spring.
+    public QuorateClientAutoConfiguration() {}
+
     /// Unlike a condition on the property, it also finds a list in YAML.
     static final class HasAddresses implements Condition {
         @Override

@@ -15,6 +15,10 @@ import org.springframework.integration.support.locks.LockRegistry;
         after = QuorateClientAutoConfiguration.class,
         afterName = "dev.quorate.spring.QuorateNodeAutoConfiguration")
 public class QuorateLockAdapters {
+
+    /// For Spring.
+    public QuorateLockAdapters() {}
+
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(LockProvider.class)
     @ConditionalOnSingleCandidate(Locks.class)

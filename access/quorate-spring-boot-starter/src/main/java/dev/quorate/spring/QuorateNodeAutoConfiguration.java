@@ -51,6 +51,10 @@ import org.springframework.util.ClassUtils;
 @ConditionalOnProperty("quorate.node.directory")
 @EnableConfigurationProperties(QuorateNodeProperties.class)
 public class QuorateNodeAutoConfiguration {
+
+    /// For Spring.
+    public QuorateNodeAutoConfiguration() {}
+
     @Bean
     @ConditionalOnMissingBean
     Quorate quorate(

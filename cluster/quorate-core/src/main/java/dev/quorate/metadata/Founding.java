@@ -21,8 +21,6 @@ import java.util.stream.Stream;
 ///
 /// Equal founders give equal entries, whatever their order.
 public final class Founding {
-    /// Maximum number of data groups at founding.
-    public static final int GROUPS_MAX = RoutingTable.GROUPS_MAX - 1;
 
     private static final GroupId FIRST_GROUP = new GroupId(1);
 
@@ -35,15 +33,18 @@ public final class Founding {
     /// rejected, even an equal one.
     ///
     /// @param nodes the founders; each becomes active, whatever its given state
-    /// @param groups number of data groups, 1..[#GROUPS_MAX]
+    /// @param groups number of data groups, 1..[ClusterSettings#GROUPS_MAX]
     /// @param replicationFactor replicas of each data group, at most one on a node
     /// @throws IllegalArgumentException if no cluster can be founded with these parameters
     public static MetadataEntry.Batch batch(
             ClusterId cluster, List<NodeInfo> nodes, int groups, int replicationFactor) {
         List<NodeInfo> founders = founders(nodes, replicationFactor);
-        if (groups < 1 || groups > GROUPS_MAX) {
+        if (groups < 1 || groups > ClusterSettings.GROUPS_MAX) {
             throw new IllegalArgumentException(
-                    "a cluster is founded with 1.." + GROUPS_MAX + " groups, not " + groups);
+                    "a cluster is founded with 1.."
+                            + ClusterSettings.GROUPS_MAX
+                            + " groups, not "
+                            + groups);
         }
         List<MetadataEntry> entries = new ArrayList<>();
         // first, so that a second founding is rejected by it

@@ -51,7 +51,7 @@ public sealed interface MetadataEntry
     /// Applies its children in order at one index, all or none.
     ///
     /// @param entries may contain batches, up to
-    ///   [dev.quorate.internal.metadata.MetadataCodec#BATCH_DEPTH_MAX] levels
+    ///   [dev.quorate.internal.metadata.EntryEnvelope#BATCH_DEPTH_MAX] levels
     record Batch(List<MetadataEntry> entries, UnknownFields unknown) implements MetadataEntry {
         public Batch {
             entries = List.copyOf(entries);

@@ -1,8 +1,8 @@
 package dev.quorate.metadata;
 
+import dev.quorate.internal.metadata.ClientClaim;
 import dev.quorate.internal.metadata.ClientTable;
 import dev.quorate.internal.metadata.IssuedNumbers;
-import dev.quorate.internal.metadata.QueuedClaim;
 import dev.quorate.internal.metadata.SequenceEntries;
 import dev.quorate.internal.metadata.SortedTable;
 import dev.quorate.internal.olddata.PastFeature;
@@ -192,7 +192,7 @@ public final class RegistryTable {
     boolean differsOnlyInLocksFrom(RegistryTable earlier) {
         return !equals(earlier)
                 && queuesChangedSince(earlier).stream()
-                        .allMatch(queue -> queue.kind().equals(QueuedClaim.LOCK));
+                        .allMatch(queue -> queue.kind().equals(ClientClaim.LOCK));
     }
 
     /// A copy without the session of a node's starts before `incarnation`, and without the values

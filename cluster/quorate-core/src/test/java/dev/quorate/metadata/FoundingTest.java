@@ -147,7 +147,7 @@ class FoundingTest {
                 nodes(ClusterTopology.NODES_MAX).stream()
                         .map(node -> node.withWire(new VersionRange(1, 3)))
                         .toList();
-        MetadataEntry.Batch batch = Founding.batch(CLUSTER, nodes, Founding.GROUPS_MAX, 5);
+        MetadataEntry.Batch batch = Founding.batch(CLUSTER, nodes, ClusterSettings.GROUPS_MAX, 5);
         MetadataState state = applied(MetadataState.EMPTY, batch);
         assertThat(MetadataCodec.encode(batch).length()).isLessThan(MetadataCodec.ENTRY_BYTES_MAX);
         assertThat(MetadataState.decode(state.encode())).isEqualTo(state);

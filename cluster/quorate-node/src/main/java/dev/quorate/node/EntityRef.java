@@ -15,6 +15,7 @@ import dev.quorate.internal.node.Scheduler;
 import dev.quorate.internal.node.boundary.HandlerScope;
 import dev.quorate.internal.node.call.EntityCall;
 import dev.quorate.internal.node.call.Outcomes;
+import dev.quorate.internal.node.runtime.SystemScheduler;
 import dev.quorate.internal.session.SessionKey;
 import dev.quorate.internal.types.ClusterFeature;
 import dev.quorate.internal.types.Hash64;
@@ -228,7 +229,7 @@ public final class EntityRef implements Recipient {
                     }
                 };
         Scheduler scheduler = client.cluster.scheduler();
-        return scheduler.equals(Scheduler.system())
+        return scheduler.equals(SystemScheduler.INSTANCE)
                 ? Watch.start(source, after, decoder)
                 : Watch.start(source, after, decoder, scheduler);
     }

@@ -6,6 +6,7 @@ import dev.quorate.api.Outcome.Unknown;
 import dev.quorate.api.Reach;
 import dev.quorate.internal.node.Scheduler;
 import dev.quorate.internal.node.boundary.HandlerScope;
+import dev.quorate.internal.node.runtime.SystemScheduler;
 import dev.quorate.internal.session.SessionCommand;
 import dev.quorate.internal.session.SessionKey;
 import dev.quorate.internal.session.WriteAttempts;
@@ -64,7 +65,7 @@ public final class Session {
 
     /// Creates a session; called by [Shards#session()].
     Session(Shards shards) {
-        this(shards, Scheduler.system(), new SecureRandom());
+        this(shards, SystemScheduler.INSTANCE, new SecureRandom());
     }
 
     public Session(Shards shards, Scheduler scheduler, RandomGenerator random) {

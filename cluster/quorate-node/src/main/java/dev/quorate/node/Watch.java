@@ -11,6 +11,7 @@ import dev.quorate.internal.lock.EventFutures;
 import dev.quorate.internal.node.Scheduler;
 import dev.quorate.internal.node.boundary.CallbackLoop;
 import dev.quorate.internal.node.boundary.NodeBoundary;
+import dev.quorate.internal.node.runtime.SystemScheduler;
 import dev.quorate.internal.service.WatchCursor;
 import dev.quorate.internal.service.WatchCursor.Step;
 import dev.quorate.internal.service.WatchRequest;
@@ -175,7 +176,7 @@ public final class Watch implements AutoCloseable {
 
     /// Starts to watch after a position.
     public static Watch start(Source source, Position after, Consumer<Change> consumer) {
-        Watch watch = new Watch(source, after, consumer, Scheduler.system());
+        Watch watch = new Watch(source, after, consumer, SystemScheduler.INSTANCE);
         watch.loop.start(
                 "quorate-watch",
                 watch::run,

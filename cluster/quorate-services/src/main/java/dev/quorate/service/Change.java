@@ -1,11 +1,6 @@
 package dev.quorate.service;
 
-import dev.quorate.internal.service.ChangeReport;
 import dev.quorate.types.Bytes;
-import dev.quorate.types.BytesReader;
-import dev.quorate.types.BytesWriter;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// One change of a group's state, for those who watch it.
 ///
@@ -19,14 +14,5 @@ public record Change(long index, long stampMicros, Bytes key, Bytes content) {
     /// Approximate memory.
     public int bytes() {
         return OVERHEAD_BYTES + key.length() + content.length();
-    }
-
-    public static void writeOptional(@Nullable Change change, BytesWriter out) {
-        ChangeReport.write(change == null ? List.of() : List.of(change), out);
-    }
-
-    public static @Nullable Change readOptional(BytesReader in) {
-        List<Change> one = ChangeReport.read(in);
-        return one.isEmpty() ? null : one.getFirst();
     }
 }

@@ -1,6 +1,5 @@
 package dev.quorate.app.cli;
 
-import dev.quorate.app.Main;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.internal.admin.http.ActionResult;
 import dev.quorate.internal.admin.http.AdminApi;
@@ -56,7 +55,7 @@ public final class TransferCommand implements Callable<Integer> {
         }
         String result = reply.outcome().name().toLowerCase(Locale.ROOT);
         options.print(reply, result + ": " + reply.sentence() + System.lineSeparator());
-        return reply.outcome() == ActionResult.Result.DONE ? 0 : Main.FAILED;
+        return reply.outcome() == ActionResult.Result.DONE ? 0 : CommandFailure.FAILED;
     }
 
     /// The admin interface of the group's leader, or else one that passes the request on to it.

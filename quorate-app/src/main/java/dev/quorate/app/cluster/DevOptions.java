@@ -1,6 +1,6 @@
 package dev.quorate.app.cluster;
 
-import dev.quorate.metadata.Founding;
+import dev.quorate.internal.metadata.ClusterSettings;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
@@ -44,9 +44,13 @@ public record DevOptions(
             throw new CommandFailure(
                     "--nodes " + nodes + " is not between 1 and " + NODES_MAX + ".");
         }
-        if (groups != null && (groups < 1 || groups > Founding.GROUPS_MAX)) {
+        if (groups != null && (groups < 1 || groups > ClusterSettings.GROUPS_MAX)) {
             throw new CommandFailure(
-                    "--groups " + groups + " is not between 1 and " + Founding.GROUPS_MAX + ".");
+                    "--groups "
+                            + groups
+                            + " is not between 1 and "
+                            + ClusterSettings.GROUPS_MAX
+                            + ".");
         }
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.app.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.app.Main;
+import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.internal.core.ReplicaRecord;
 import dev.quorate.internal.raft.Entry;
 import dev.quorate.internal.storage.FileDisk;
@@ -82,7 +83,7 @@ class JournalCommandTest {
     @Test
     void missingDirectoryIsReported() {
         assertThat(run("journal", "verify", "--dir", directory.resolve("none").toString()))
-                .isEqualTo(Main.FAILED);
+                .isEqualTo(CommandFailure.FAILED);
         assertThat(err.toString()).contains("There is no directory");
     }
 

@@ -1,11 +1,13 @@
 package dev.quorate.tables;
 
-import dev.quorate.internal.tables.PageToken;
 import dev.quorate.internal.types.Unicode;
 import dev.quorate.query.RefusableInput;
 
 /// A row, table or query is invalid. It is thrown before anything is sent, so nothing is written.
 public final class InvalidInput extends IllegalArgumentException implements RefusableInput {
+    /// The subject of a wrong size of a page.
+    public static final String PAGE_SIZE = "size of a page";
+
     private static final long serialVersionUID = 1L;
 
     /// What is wrong.
@@ -53,7 +55,7 @@ public final class InvalidInput extends IllegalArgumentException implements Refu
 
     @Override
     public String reasonForClient() {
-        return problem == Problem.INVALID_TOKEN || subject.equals(PageToken.SIZE)
+        return problem == Problem.INVALID_TOKEN || subject.equals(PAGE_SIZE)
                 ? subject + ": " + detail
                 : "";
     }

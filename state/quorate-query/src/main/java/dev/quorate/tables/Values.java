@@ -1,6 +1,6 @@
 package dev.quorate.tables;
 
-import dev.quorate.internal.tables.ComponentValues;
+import dev.quorate.internal.json.InputLimits;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -136,7 +136,7 @@ public final class Values {
             throw new MalformedBytes("a value that is not of type " + type);
         }
         Object value = read(new BytesReader(encoded));
-        if (value instanceof BigDecimal number && ComponentValues.isTooLong(number)) {
+        if (value instanceof BigDecimal number && InputLimits.isTooLong(number)) {
             throw new MalformedBytes("a number with too many digits");
         }
         return value;

@@ -5,7 +5,6 @@ import dev.quorate.internal.metadata.ClaimSession;
 import dev.quorate.internal.metadata.ClientClaim;
 import dev.quorate.internal.metadata.ClientTable;
 import dev.quorate.internal.metadata.NodeBoot;
-import dev.quorate.internal.metadata.QueuedClaim;
 import dev.quorate.internal.metadata.TimedHold;
 import dev.quorate.internal.metadata.rules.ClientRules;
 import dev.quorate.internal.types.Moment;
@@ -171,7 +170,7 @@ public final class ClaimServer implements CoordinationMachine {
                 new ClaimRequest.Claim(
                         attempt.session(),
                         attempt.number(),
-                        QueuedClaim.LOCK,
+                        ClientClaim.LOCK,
                         attempt.name(),
                         Bytes.EMPTY,
                         Duration.ZERO),

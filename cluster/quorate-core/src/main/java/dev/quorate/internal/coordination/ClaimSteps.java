@@ -1,6 +1,6 @@
 package dev.quorate.internal.coordination;
 
-import dev.quorate.internal.metadata.QueuedClaim;
+import dev.quorate.internal.metadata.ClientClaim;
 import dev.quorate.metadata.RegistryKey;
 import dev.quorate.types.Bytes;
 import java.util.function.Predicate;
@@ -46,7 +46,7 @@ final class ClaimSteps implements PendingCall.Steps {
                 () -> {
                     RegistryClaim claim =
                             session.claim(
-                                    QueuedClaim.LOCK,
+                                    ClientClaim.LOCK,
                                     lock.name(),
                                     Bytes.EMPTY,
                                     Math.min(call.replyUntilNanos, context.nanos + replyNanos));

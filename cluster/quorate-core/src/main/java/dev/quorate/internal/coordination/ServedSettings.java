@@ -3,6 +3,7 @@ package dev.quorate.internal.coordination;
 import dev.quorate.internal.metadata.ClaimRefusal;
 import dev.quorate.internal.metadata.ClusterSettings;
 import dev.quorate.internal.metadata.Leftovers;
+import dev.quorate.internal.metadata.rules.SettingRules;
 import dev.quorate.internal.types.Hash64;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
@@ -73,7 +74,7 @@ final class ServedSettings {
     }
 
     private static RegistryKey keyOf(String name) {
-        return new RegistryKey(Leftovers.SETTING, name, "");
+        return new RegistryKey(SettingRules.SETTING, name, "");
     }
 
     private long versionOf(String name) {

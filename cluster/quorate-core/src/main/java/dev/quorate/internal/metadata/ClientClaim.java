@@ -12,6 +12,9 @@ import dev.quorate.types.NodeId;
 /// @param via the node through which it was made
 public record ClientClaim(
         long session, long number, String kind, String name, Bytes value, long token, NodeId via) {
+    /// The kind of locks.
+    public static final String LOCK = "lock";
+
     public ClientClaim {
         ClientChange.requireText("a kind", kind);
         ClientChange.requireText("a name", name);

@@ -44,7 +44,7 @@ public sealed interface ClosedState permits EmptyStandby, StandbyState, HandOver
     static boolean awaitsClaims(MetadataView view) {
         RegistryTable registry = view.registry();
         return endingClaims(view) != null
-                && !(registry.valuesOf(QueuedClaim.LOCK).isEmpty()
+                && !(registry.valuesOf(ClientClaim.LOCK).isEmpty()
                         && registry.valuesOf(QueuedClaim.ELECTION).isEmpty()
                         && registry.clients().claims().stream()
                                 .noneMatch(claim -> QueuedClaim.isExclusive(claim.kind())));

@@ -1,9 +1,9 @@
 package dev.quorate.internal.metadata;
 
 import dev.quorate.internal.olddata.PastFeature;
-import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.GroupInfo;
 import dev.quorate.metadata.MetadataOutcome;
+import dev.quorate.metadata.RoutingTable;
 import dev.quorate.types.ClusterId;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Settings that this library defines, and their rules. Other settings are free text.
 public final class ClusterSettings {
+    /// Maximum number of data groups at founding.
+    public static final int GROUPS_MAX = RoutingTable.GROUPS_MAX - 1;
+
     /// Identity of the cluster. Written once, by the founding batch.
     public static final String CLUSTER_ID = "cluster.id";
 
@@ -118,7 +121,7 @@ public final class ClusterSettings {
         return switch (key) {
             case CLUSTER_ID ->
                     isClusterId(value) ? null : invalid(key + " is 32 hexadecimal digits");
-            case GROUPS -> isNumber(value, Founding.GROUPS_MAX) ? null : invalid(key, value);
+            case GROUPS -> isNumber(value, GROUPS_MAX) ? null : invalid(key, value);
             case REPLICATION_FACTOR ->
                     isNumber(value, GroupInfo.MEMBERS_MAX) ? null : invalid(key, value);
             case UPGRADE_FINALIZE ->

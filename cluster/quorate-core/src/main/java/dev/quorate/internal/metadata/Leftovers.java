@@ -15,9 +15,6 @@ public final class Leftovers {
     /// Kind of the registry values of barriers. The one without a member names those that may pass.
     public static final String BARRIER = "barrier";
 
-    /// Kind of the registry values that serve as the versions of settings.
-    public static final String SETTING = "setting";
-
     private static final int REMOVALS_MAX = 2_048;
     private static final int BATCH_MAX = 128;
 

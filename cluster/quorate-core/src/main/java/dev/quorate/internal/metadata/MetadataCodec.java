@@ -18,9 +18,6 @@ public final class MetadataCodec {
     /// Largest entry, in bytes.
     public static final int ENTRY_BYTES_MAX = Limits.COMMAND_BYTES_MAX;
 
-    /// Maximum nesting of batches; 1 is a batch without batches in it.
-    public static final int BATCH_DEPTH_MAX = 4;
-
     private MetadataCodec() {}
 
     /// The entry's bytes; equal entries have equal bytes.

@@ -21,8 +21,6 @@ import java.util.Set;
 /// @param expiresAtMicros log time at which the owner's session ends without a renewal
 public record QueuedClaim(
         long token, String owner, NodeId node, Bytes value, long expiresAtMicros) {
-    /// The kind of locks.
-    public static final String LOCK = "lock";
 
     /// The kind of elections.
     public static final String ELECTION = "election";
@@ -63,13 +61,13 @@ public record QueuedClaim(
 
     /// Whether only the first claim of a kind is granted.
     public static boolean isExclusive(String kind) {
-        return kind.equals(LOCK) || kind.equals(ELECTION);
+        return kind.equals(ClientClaim.LOCK) || kind.equals(ELECTION);
     }
 
     /// The token of the timed lock that precedes the claims on a name (rule C15); [Long#MAX_VALUE]
     /// if there is none.
     public static long timedToken(MetadataView view, String kind, String name) {
-        return kind.equals(LOCK)
+        return kind.equals(ClientClaim.LOCK)
                 ? timedToken(view.registry(), view.version(), view.stampMicros(), name)
                 : Long.MAX_VALUE;
     }

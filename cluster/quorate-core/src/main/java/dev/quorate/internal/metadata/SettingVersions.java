@@ -1,5 +1,6 @@
 package dev.quorate.internal.metadata;
 
+import dev.quorate.internal.metadata.rules.SettingRules;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RegistryChange;
@@ -32,6 +33,6 @@ public final class SettingVersions {
     }
 
     private static RegistryKey keyOf(String name) {
-        return new RegistryKey(Leftovers.SETTING, name, "");
+        return new RegistryKey(SettingRules.SETTING, name, "");
     }
 }

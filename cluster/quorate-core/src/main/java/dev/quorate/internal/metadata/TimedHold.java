@@ -22,7 +22,7 @@ public record TimedHold(
 
     /// The queue whose claims wait for it.
     public RegistryKey queue() {
-        return new RegistryKey(QueuedClaim.LOCK, name, "");
+        return new RegistryKey(ClientClaim.LOCK, name, "");
     }
 
     /// What it takes of the quota.

@@ -4,6 +4,7 @@ import static dev.quorate.internal.metadata.Samples.appliedAt;
 import static dev.quorate.internal.metadata.Samples.codeAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.internal.metadata.rules.SettingRules;
 import dev.quorate.internal.types.ClusterVersion;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.MetadataEntry;
@@ -80,7 +81,7 @@ class LeftoversTest {
 
     private void fillSettings() {
         for (int i = state.view().settings().size(); i < ClusterSettings.COUNT_MAX; i++) {
-            put(Leftovers.SETTING, "user" + i, "");
+            put(SettingRules.SETTING, "user" + i, "");
             apply(new MetadataEntry.SetClusterSetting("user" + i, ""));
         }
     }

@@ -1,5 +1,7 @@
 package dev.quorate.internal.json;
 
+import java.math.BigDecimal;
+
 /// What the JSON of a request may contain.
 public final class InputLimits {
     /// Most digits of a number, and its largest scale in either direction.
@@ -9,4 +11,9 @@ public final class InputLimits {
     public static final int EQUAL_HASH_CODES = 1_000;
 
     private InputLimits() {}
+
+    /// Whether arithmetic on a number would take too long.
+    public static boolean isTooLong(BigDecimal number) {
+        return Math.max(number.precision(), Math.abs((long) number.scale())) > NUMBER_DIGITS;
+    }
 }

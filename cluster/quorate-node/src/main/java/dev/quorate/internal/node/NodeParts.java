@@ -44,6 +44,7 @@ import dev.quorate.internal.node.runtime.PeerOutbox;
 import dev.quorate.internal.node.runtime.Reactor;
 import dev.quorate.internal.node.runtime.RequestGateway;
 import dev.quorate.internal.node.runtime.StartCheck;
+import dev.quorate.internal.node.runtime.SystemScheduler;
 import dev.quorate.internal.node.runtime.TraceLog;
 import dev.quorate.internal.node.runtime.TurnThread;
 import dev.quorate.internal.node.runtime.ViewTracker;
@@ -452,7 +453,7 @@ final class NodeParts {
     }
 
     private RolloutGate startRolloutGate(StateMachineFactory factory) {
-        RolloutGate upgrade = new RolloutGate(port, boot(), factory, Scheduler.system());
+        RolloutGate upgrade = new RolloutGate(port, boot(), factory, SystemScheduler.INSTANCE);
         upgrade.start();
         if (!factory.versions().isEmpty()) {
             serviceBudget.start();
@@ -465,7 +466,7 @@ final class NodeParts {
         machines.measureWith(meter);
         ServiceBudget budget =
                 new ServiceBudget(
-                        port, catalog.self(), meter::sizes, port::linked, Scheduler.system());
+                        port, catalog.self(), meter::sizes, port::linked, SystemScheduler.INSTANCE);
 
         var _ =
                 health.ended()

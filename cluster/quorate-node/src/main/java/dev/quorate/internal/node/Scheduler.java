@@ -1,7 +1,6 @@
 package dev.quorate.internal.node;
 
 import dev.quorate.internal.node.runtime.Callbacks;
-import dev.quorate.internal.node.runtime.SystemScheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -10,10 +9,6 @@ import java.util.concurrent.TimeoutException;
 /// Time, timers and waiting, for code that routes and retries requests. A node uses [#system]; a
 /// simulator runs the same code in virtual time.
 public interface Scheduler {
-    /// The clocks and threads of this process.
-    static Scheduler system() {
-        return SystemScheduler.INSTANCE;
-    }
 
     /// The monotonic clock.
     long nanos();

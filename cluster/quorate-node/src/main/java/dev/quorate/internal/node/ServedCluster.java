@@ -3,6 +3,7 @@ package dev.quorate.internal.node;
 import dev.quorate.api.ClusterRole;
 import dev.quorate.internal.metadata.ClosedState;
 import dev.quorate.internal.node.call.RemoteParts;
+import dev.quorate.internal.node.runtime.SystemScheduler;
 import dev.quorate.node.Cluster;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ public interface ServedCluster extends Cluster {
 
     /// Time and timers for code that retries requests to this cluster.
     default Scheduler scheduler() {
-        return Scheduler.system();
+        return SystemScheduler.INSTANCE;
     }
 
     /// This node's wall clock, corrected by those of the others, in microseconds since the epoch.

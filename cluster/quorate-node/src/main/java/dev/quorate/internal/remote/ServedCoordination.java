@@ -10,6 +10,7 @@ import dev.quorate.internal.coordination.CoordinationEffect;
 import dev.quorate.internal.coordination.Coordinator;
 import dev.quorate.internal.coordination.ServedCall;
 import dev.quorate.internal.metadata.ClaimRefusal;
+import dev.quorate.internal.metadata.ClientClaim;
 import dev.quorate.internal.metadata.QueuedClaim;
 import dev.quorate.internal.node.GivingUp;
 import dev.quorate.internal.node.Scheduler;
@@ -299,7 +300,7 @@ final class ServedCoordination implements RemoteCoordination {
 
     private static String textOf(ClaimKind kind) {
         return switch (kind) {
-            case LOCK -> QueuedClaim.LOCK;
+            case LOCK -> ClientClaim.LOCK;
             case ELECTION -> QueuedClaim.ELECTION;
             case SERVICE -> QueuedClaim.SERVICE;
         };

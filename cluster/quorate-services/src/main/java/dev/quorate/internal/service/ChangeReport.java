@@ -7,9 +7,15 @@ import dev.quorate.types.BytesWriter;
 import dev.quorate.types.MalformedBytes;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The answer to "what has changed after index i?".
 public sealed interface ChangeReport {
+    public static @Nullable Change readOptional(BytesReader in) {
+        List<Change> one = ChangeReport.read(in);
+        return one.isEmpty() ? null : one.getFirst();
+    }
+
     /// All changes after the requested index, up to and including `upTo`. May be empty.
     ///
     /// @param upTo the index to ask with next
@@ -70,5 +76,9 @@ public sealed interface ChangeReport {
             changes.add(new Change(in.i64(), in.i64(), in.bytes(), in.bytes()));
         }
         return changes;
+    }
+
+    public static void writeOptional(@Nullable Change change, BytesWriter out) {
+        ChangeReport.write(change == null ? List.of() : List.of(change), out);
     }
 }

@@ -123,7 +123,7 @@ final class EpochChanges {
 
     void write(BytesWriter out) {
         out.i64(epoch).i64(group.value()).i64(firstIndex).i64(floor);
-        Change.writeOptional(ofAnyKey, out);
+        ChangeReport.writeOptional(ofAnyKey, out);
         out.i32(dropped.size());
         dropped.forEach(one -> out.i64(one.fingerprint()).i64(one.index()));
         ChangeReport.write(changes, out);
@@ -136,7 +136,7 @@ final class EpochChanges {
                         new GroupId(in.i64()),
                         in.i64(),
                         in.i64(),
-                        Change.readOptional(in));
+                        ChangeReport.readOptional(in));
         for (int left = in.count(8 + 8); left > 0; left--) {
             read.addDropped(in.i64(), in.i64());
         }

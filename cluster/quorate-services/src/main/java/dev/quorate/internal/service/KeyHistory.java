@@ -363,7 +363,7 @@ public final class KeyHistory {
     /// Appends everything except [#recent].
     void writeRest(BytesWriter out) {
         dropped.write(out);
-        Change.writeOptional(ofAnyKey, out);
+        ChangeReport.writeOptional(ofAnyKey, out);
         out.i32(arrivals.size());
         arrivals.forEach((vshard, arrival) ->
                 arrival.write(out.i32(vshard.value()).i64(arrival.firstIndex())));
@@ -382,7 +382,7 @@ public final class KeyHistory {
                         begins,
                         bytesMax,
                         DroppedChanges.read(in, bytesMax / BYTES_PER_DROPPED * groups));
-        history.ofAnyKey = Change.readOptional(in);
+        history.ofAnyKey = ChangeReport.readOptional(in);
         for (int left = in.count(4 + 8); left > 0; left--) {
             history.arrivals.put(new VShardId(in.i32()), ShardArrival.read(in.i64(), in));
         }

@@ -1,6 +1,5 @@
 package dev.quorate.internal.transport;
 
-import dev.quorate.internal.transport.bulk.NoBulk;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.io.Closeable;
@@ -28,9 +27,6 @@ public interface BulkLinks {
     /// The window doubles up to this size while the receiver has to wait for data, as on a long
     /// link.
     int WINDOW_BYTES_MAX = 4 << 20;
-
-    /// Bulk transfers of a node without peers.
-    BulkLinks NONE = new NoBulk();
 
     /// Starts to fetch from a peer. The sink receives the data and the end of the transfer.
     ///

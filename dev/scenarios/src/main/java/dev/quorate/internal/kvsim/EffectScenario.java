@@ -6,6 +6,7 @@ import dev.quorate.internal.entities.EntityMachine;
 import dev.quorate.internal.kvsim.cluster.ClusterRest;
 import dev.quorate.internal.kvsim.cluster.StoreMachine;
 import dev.quorate.internal.kvsim.entities.DeletedType;
+import dev.quorate.internal.kvsim.entities.EntityWaits;
 import dev.quorate.internal.kvsim.entities.GroupLists;
 import dev.quorate.internal.kvsim.entities.LaneBursts;
 import dev.quorate.internal.kvsim.entities.ProgramChanges;
@@ -109,7 +110,7 @@ public enum EffectScenario implements CountingScenario {
         handlers.misbehaves = false;
         program.settle();
         program.handlerTime.awaitDetachedCalls();
-        EntityScenario.awaitTimers(program);
+        EntityWaits.awaitTimers(program);
         program.run(clients::check);
         requireNoRecords(program);
         clients.checkFairness();

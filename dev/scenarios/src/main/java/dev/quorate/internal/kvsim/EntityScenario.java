@@ -2,12 +2,12 @@ package dev.quorate.internal.kvsim;
 
 import dev.quorate.entities.Entities;
 import dev.quorate.internal.backups.export.ChangeSource;
-import dev.quorate.internal.kvsim.cluster.ClusterRest;
 import dev.quorate.internal.kvsim.cluster.Disaster;
 import dev.quorate.internal.kvsim.cluster.SimArchive;
 import dev.quorate.internal.kvsim.cluster.StoredRows;
 import dev.quorate.internal.kvsim.entities.AdaptedLists;
 import dev.quorate.internal.kvsim.entities.EntityClients;
+import dev.quorate.internal.kvsim.entities.EntityWaits;
 import dev.quorate.internal.kvsim.entities.EvolvingEntity;
 import dev.quorate.internal.kvsim.entities.LayoutChanges;
 import dev.quorate.internal.kvsim.entities.RecoveredEntities;
@@ -15,12 +15,9 @@ import dev.quorate.internal.kvsim.entities.SimEntities;
 import dev.quorate.internal.sim.Prng;
 import dev.quorate.internal.sim.SimCluster;
 import dev.quorate.internal.sim.SimConfig;
-import dev.quorate.internal.sim.StoredMachine;
 import dev.quorate.kvsim.EntitySimulation;
-import dev.quorate.metadata.GroupInfo;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
-import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,9 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
 /// The scenarios that compare entities with a model, under faults and moves.
@@ -115,37 +110,8 @@ public enum EntityScenario implements CountingScenario {
     }
 
     private static void check(SimEntities program, EntityClients clients) {
-        awaitTimers(program);
+        EntityWaits.awaitTimers(program);
         clients.check(program);
-    }
-
-    /// Ends faults and load, and waits until all timers have fired.
-    public static void awaitTimers(SimEntities program) {
-        program.settle();
-        // only the results of idempotency keys remain; some replicas may have an earlier lower
-        // bound
-        long laterMicros =
-                program.cluster.simulation().trueTimeMicros() + TimeUnit.HOURS.toMicros(1);
-        awaitMachines(
-                program, "all timers and sweeps", machine -> machine.tickAtMicros() > laterMicros);
-        program.settle();
-    }
-
-    private static void awaitMachines(
-            SimEntities program, String what, Predicate<StoredMachine> isDone) {
-        ClusterRest rest = new ClusterRest(program);
-        program.cluster.await(
-                what,
-                ClusterRest.LIMIT,
-                () ->
-                        rest.view().routing().groups().stream()
-                                .map(GroupInfo::id)
-                                .filter(group ->
-                                        !group.equals(GroupId.METADATA)
-                                                && rest.machines(group).stream().noneMatch(isDone))
-                                .map(group -> group + " is not done")
-                                .findFirst()
-                                .orElseGet(rest::unfinished));
     }
 
     private static void rollOut(SimEntities program, EntityClients clients) {
@@ -212,7 +178,7 @@ public enum EntityScenario implements CountingScenario {
     }
 
     public static void awaitEmpty(SimEntities program) {
-        awaitMachines(
+        EntityWaits.awaitMachines(
                 program,
                 "the space of deleted entities",
                 machine -> StoredRows.of(machine).userRows() == 0);

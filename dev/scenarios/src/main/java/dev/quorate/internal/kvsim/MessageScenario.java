@@ -6,6 +6,7 @@ import dev.quorate.internal.entity.wire.OutboxHost;
 import dev.quorate.internal.entity.wire.OutboxItem;
 import dev.quorate.internal.kvsim.cluster.ClusterRest;
 import dev.quorate.internal.kvsim.cluster.SimArchive;
+import dev.quorate.internal.kvsim.entities.EntityWaits;
 import dev.quorate.internal.kvsim.entities.Purses;
 import dev.quorate.internal.kvsim.entities.SimEntities;
 import dev.quorate.internal.kvsim.redis.CrossSlotMix;
@@ -129,7 +130,7 @@ public enum MessageScenario implements CountingScenario {
 
     private static void check(SimEntities program, Purses purses) {
         purses.misbehaves = false;
-        EntityScenario.awaitTimers(program);
+        EntityWaits.awaitTimers(program);
         program.awaitOutboxes();
         program.run(client -> {
             SortedMap<String, Purses.Purse> all = client.askEach(purses.oldType, new Purses.Show());

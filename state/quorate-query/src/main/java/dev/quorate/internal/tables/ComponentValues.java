@@ -1,6 +1,5 @@
 package dev.quorate.internal.tables;
 
-import dev.quorate.entity.EntityLimits;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.Values;
 import java.math.BigDecimal;
@@ -63,11 +62,5 @@ public final class ComponentValues {
     /// Milliseconds with the nanoseconds that were dropped from them.
     public static BigDecimal exactMillis(long millis, int nanos) {
         return BigDecimal.valueOf(millis).add(BigDecimal.valueOf(nanos, 6));
-    }
-
-    /// Whether arithmetic on a number would take too long.
-    public static boolean isTooLong(BigDecimal number) {
-        return Math.max(number.precision(), Math.abs((long) number.scale()))
-                > EntityLimits.NUMBER_DIGITS;
     }
 }

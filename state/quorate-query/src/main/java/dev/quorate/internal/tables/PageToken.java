@@ -14,15 +14,13 @@ public final class PageToken {
     /// Most rows of a page. One further row shows whether another page follows.
     private static final int PAGE_ROWS_MAX = 5_000;
 
-    public static final String SIZE = "size of a page";
-
     private static final int FORMAT = 1;
 
     private PageToken() {}
 
     /// Checks the size of a page, which often comes from a client.
     public static void requireSize(int rows) {
-        InvalidInput.requireRange(SIZE, rows, 1, PAGE_ROWS_MAX);
+        InvalidInput.requireRange(InvalidInput.PAGE_SIZE, rows, 1, PAGE_ROWS_MAX);
     }
 
     /// The token for a position.

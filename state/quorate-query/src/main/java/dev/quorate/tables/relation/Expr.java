@@ -1,6 +1,7 @@
 package dev.quorate.tables.relation;
 
 import dev.quorate.entity.EntityLimits;
+import dev.quorate.internal.json.InputLimits;
 import dev.quorate.internal.tables.ComponentValues;
 import dev.quorate.query.Formats;
 import dev.quorate.tables.Column;
@@ -129,7 +130,7 @@ public final class Expr {
         if (widened instanceof String text) {
             InvalidInput.requireUnicode("constant", text);
         }
-        if (widened instanceof BigDecimal number && ComponentValues.isTooLong(number)) {
+        if (widened instanceof BigDecimal number && InputLimits.isTooLong(number)) {
             throw new InvalidInput(
                     InvalidInput.Problem.OUT_OF_RANGE,
                     "constant",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.internal.node.Scheduler;
+import dev.quorate.internal.node.runtime.SystemScheduler;
 import dev.quorate.internal.service.ServiceAnswer;
 import dev.quorate.node.Quorate;
 import dev.quorate.query.GatherOperation;
@@ -69,7 +70,7 @@ class IndexingPaceTest {
 
         @Override
         public Scheduler scheduler() {
-            return Scheduler.system();
+            return SystemScheduler.INSTANCE;
         }
 
         @Override

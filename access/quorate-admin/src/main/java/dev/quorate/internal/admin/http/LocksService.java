@@ -1,5 +1,6 @@
 package dev.quorate.internal.admin.http;
 
+import dev.quorate.internal.metadata.ClientClaim;
 import dev.quorate.internal.metadata.QueuedClaim;
 import dev.quorate.internal.metadata.TimedHold;
 import dev.quorate.internal.node.BackupCut;
@@ -21,7 +22,7 @@ public final class LocksService implements HttpService {
     private static final int LISTED_MAX = 1_000;
     private static final int VALUE_LENGTH_MAX = 256;
     private static final List<String> KINDS =
-            List.of(QueuedClaim.LOCK, QueuedClaim.ELECTION, QueuedClaim.SERVICE);
+            List.of(ClientClaim.LOCK, QueuedClaim.ELECTION, QueuedClaim.SERVICE);
 
     private final Quorate node;
 

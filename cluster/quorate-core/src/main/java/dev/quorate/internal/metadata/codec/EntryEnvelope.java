@@ -1,6 +1,5 @@
 package dev.quorate.internal.metadata.codec;
 
-import static dev.quorate.internal.metadata.MetadataCodec.BATCH_DEPTH_MAX;
 import static dev.quorate.internal.metadata.MetadataFormatException.Problem.MALFORMED;
 import static dev.quorate.internal.metadata.MetadataFormatException.Problem.TOO_LARGE;
 import static dev.quorate.internal.metadata.MetadataFormatException.Problem.UNKNOWN_KIND;
@@ -16,6 +15,9 @@ import java.util.List;
 /// The header around the fields of an entry, also of one inside another. A depth is the number of
 /// enclosing entries.
 public final class EntryEnvelope {
+    /// Maximum nesting of batches; 1 is a batch without batches in it.
+    public static final int BATCH_DEPTH_MAX = 4;
+
     private static final int VERSION = 1;
 
     private static final int MAGIC = 'Q';

@@ -49,7 +49,7 @@ public final class ClientRules {
     }
 
     static boolean hasClaims(RegistryTable registry, String lock) {
-        return QueuedClaim.firstToken(registry, QueuedClaim.LOCK, lock) != Long.MAX_VALUE;
+        return QueuedClaim.firstToken(registry, ClientClaim.LOCK, lock) != Long.MAX_VALUE;
     }
 
     private static boolean hasExpired(ClaimSession session, long nowMicros) {

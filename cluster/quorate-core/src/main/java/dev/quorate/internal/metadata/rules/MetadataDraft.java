@@ -7,6 +7,7 @@ import static dev.quorate.metadata.MetadataOutcome.Code.VERSION_MISMATCH;
 
 import dev.quorate.internal.metadata.ClusterSettings;
 import dev.quorate.internal.metadata.MetadataCodec;
+import dev.quorate.internal.metadata.codec.EntryEnvelope;
 import dev.quorate.internal.olddata.PastFeature;
 import dev.quorate.metadata.CaTrust;
 import dev.quorate.metadata.CaTrustChange;
@@ -218,10 +219,10 @@ public final class MetadataDraft {
     }
 
     private MetadataOutcome batch(MetadataEntry.Batch batch, int depth) {
-        if (depth > MetadataCodec.BATCH_DEPTH_MAX) {
+        if (depth > EntryEnvelope.BATCH_DEPTH_MAX) {
             return new Rejected(
                     BATCH_TOO_DEEP,
-                    "batches may be nested " + MetadataCodec.BATCH_DEPTH_MAX + " deep, not more");
+                    "batches may be nested " + EntryEnvelope.BATCH_DEPTH_MAX + " deep, not more");
         }
         for (int i = 0; i < batch.entries().size(); i++) {
             MetadataOutcome outcome = apply(batch.entries().get(i), depth);

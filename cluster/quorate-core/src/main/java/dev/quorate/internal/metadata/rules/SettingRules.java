@@ -1,7 +1,6 @@
 package dev.quorate.internal.metadata.rules;
 
 import dev.quorate.internal.metadata.ClusterSettings;
-import dev.quorate.internal.metadata.Leftovers;
 import dev.quorate.metadata.RegistryValue;
 import dev.quorate.metadata.RoutingTable;
 import dev.quorate.types.GroupId;
@@ -14,6 +13,9 @@ import java.util.TreeMap;
 /// Once half of the quota is taken, `DropUnusedSettings` frees deleted settings and users, and the
 /// constraints of removed groups.
 public final class SettingRules {
+    /// Kind of the registry values that serve as the versions of settings.
+    public static final String SETTING = "setting";
+
     private SettingRules() {}
 
     /// The settings without the unused ones; removes the versions of those from the draft.
@@ -21,7 +23,7 @@ public final class SettingRules {
             MetadataDraft draft, SortedMap<String, String> settings) {
         SortedMap<String, String> used = new TreeMap<>(settings);
         used.entrySet().removeIf(setting -> isUnused(setting, draft.routing));
-        for (RegistryValue version : draft.registry.valuesOf(Leftovers.SETTING)) {
+        for (RegistryValue version : draft.registry.valuesOf(SETTING)) {
             if (!used.containsKey(version.key().name())) {
                 draft.registry = draft.registry.without(version.key());
             }

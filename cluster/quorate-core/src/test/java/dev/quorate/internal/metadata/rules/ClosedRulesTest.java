@@ -7,6 +7,7 @@ import static dev.quorate.internal.metadata.Samples.v;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.internal.metadata.BackupPlans;
+import dev.quorate.internal.metadata.ClientClaim;
 import dev.quorate.internal.metadata.ClosedState;
 import dev.quorate.internal.metadata.ClusterSettings;
 import dev.quorate.internal.metadata.Credentials;
@@ -48,7 +49,7 @@ class ClosedRulesTest {
                     new MetadataEntry.SetClusterSetting(ClusterSettings.REDIS_PASSWORD, ""),
                     new MetadataEntry.SurrogateAlloc(0, 5),
                     new ClientChange.Hold("", "job", "me", 0, 1_000_000, 0),
-                    put(new RegistryKey(QueuedClaim.LOCK, "job", "1"), Bytes.EMPTY),
+                    put(new RegistryKey(ClientClaim.LOCK, "job", "1"), Bytes.EMPTY),
                     put(new RegistryKey(QueuedClaim.ELECTION, "job", "1"), Bytes.EMPTY),
                     put(new RegistryKey(IssuedNumbers.SEQUENCE, "orders", ""), Bytes.utf8("1")));
 

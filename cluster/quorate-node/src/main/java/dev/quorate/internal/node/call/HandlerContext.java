@@ -1,7 +1,7 @@
 package dev.quorate.internal.node.call;
 
 import dev.quorate.entity.Tasks;
-import dev.quorate.internal.node.Scheduler;
+import dev.quorate.internal.node.runtime.SystemScheduler;
 import dev.quorate.types.VShardId;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +36,7 @@ public interface HandlerContext {
 
     /// A random number that is not negative, for the id of a task.
     default long randomId() {
-        return Scheduler.system().randomId();
+        return SystemScheduler.INSTANCE.randomId();
     }
 
     /// Why this program must not write entities now; empty if it may.

@@ -1,5 +1,6 @@
 package dev.quorate.internal.node.config;
 
+import dev.quorate.internal.metadata.ClusterSettings;
 import dev.quorate.metadata.Founding;
 import dev.quorate.metadata.NodeInfo;
 import dev.quorate.node.config.ConfigRefused;
@@ -121,9 +122,9 @@ public record FormationSettings(
         if (settings.text(SettingKey.CLUSTER_NAME).length() > NodeInfo.TEXT_LENGTH_MAX) {
             throw settings.refuse(SettingKey.CLUSTER_NAME, "it is too long");
         }
-        if (settings.count(SettingKey.CLUSTER_GROUPS) > Founding.GROUPS_MAX) {
+        if (settings.count(SettingKey.CLUSTER_GROUPS) > ClusterSettings.GROUPS_MAX) {
             throw settings.refuse(
-                    SettingKey.CLUSTER_GROUPS, "it must be at most " + Founding.GROUPS_MAX);
+                    SettingKey.CLUSTER_GROUPS, "it must be at most " + ClusterSettings.GROUPS_MAX);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.internal.node.peer;
 import dev.quorate.internal.transport.BulkLinks;
 import dev.quorate.internal.transport.LinkStats;
 import dev.quorate.internal.transport.Links;
+import dev.quorate.internal.transport.bulk.NoBulk;
 import dev.quorate.internal.types.JournalPosition;
 import dev.quorate.types.NodeId;
 import java.net.InetSocketAddress;
@@ -35,7 +36,7 @@ public final class DisabledLinks implements Links {
 
     @Override
     public BulkLinks bulk() {
-        return BulkLinks.NONE;
+        return new NoBulk();
     }
 
     @Override

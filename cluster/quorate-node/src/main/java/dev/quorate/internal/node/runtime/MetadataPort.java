@@ -271,7 +271,7 @@ public final class MetadataPort
 
     private Scheduler scheduler() {
         RequestGateway open = gateway;
-        return open == null ? Scheduler.system() : open.scheduler();
+        return open == null ? SystemScheduler.INSTANCE : open.scheduler();
     }
 
     private Outcome await(CompletableFuture<Outcome> reply, Duration limit) {

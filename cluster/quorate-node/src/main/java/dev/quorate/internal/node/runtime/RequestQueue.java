@@ -20,6 +20,6 @@ public interface RequestQueue {
 
     /// The scheduler whose clock measures the deadlines of requests.
     default Scheduler scheduler() {
-        return Scheduler.system();
+        return SystemScheduler.INSTANCE;
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.internal.node.runtime;
 import dev.quorate.internal.transport.BulkLinks;
 import dev.quorate.internal.transport.LinkStats;
 import dev.quorate.internal.transport.Links;
+import dev.quorate.internal.transport.bulk.NoBulk;
 import dev.quorate.internal.types.JournalPosition;
 import dev.quorate.internal.wire.PeerCodec;
 import dev.quorate.internal.wire.PeerMessage;
@@ -50,7 +51,7 @@ final class ListedLinks implements Links {
 
     @Override
     public BulkLinks bulk() {
-        return BulkLinks.NONE;
+        return new NoBulk();
     }
 
     @Override

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Outcome.Code;
-import dev.quorate.internal.node.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -27,7 +26,7 @@ class MetadataPortTest {
 
     private static Outcome firstAnswer(Duration limit, Outcome... answers) {
         Deque<Outcome> left = new ArrayDeque<>(List.of(answers));
-        return MetadataPort.untilLed(left::remove, limit, Scheduler.system());
+        return MetadataPort.untilLed(left::remove, limit, SystemScheduler.INSTANCE);
     }
 
     private static Outcome rejected(Code code) {

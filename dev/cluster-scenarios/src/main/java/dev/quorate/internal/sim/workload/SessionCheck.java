@@ -100,7 +100,7 @@ public final class SessionCheck {
         }
         if (hold.isHeld(newest.stampMicros())
                 && hasOneLockPerName()
-                && QueuedClaim.firstToken(newest.registry(), QueuedClaim.LOCK, hold.name())
+                && QueuedClaim.firstToken(newest.registry(), ClientClaim.LOCK, hold.name())
                         < hold.token()) {
             throw world.unsafe("a timed lock was granted while a session had its name: " + hold);
         }

@@ -2,7 +2,6 @@ package dev.quorate.internal.kvsim.entities;
 
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.ServiceAdapter;
-import dev.quorate.internal.kvsim.EntityScenario;
 import dev.quorate.internal.kvsim.StoreScenario;
 import dev.quorate.internal.kvsim.cluster.ClusterRest;
 import dev.quorate.internal.kvsim.cluster.MoveOperator;
@@ -121,7 +120,7 @@ public final class AdaptedLists {
     }
 
     private void check() {
-        EntityScenario.awaitTimers(program);
+        EntityWaits.awaitTimers(program);
         program.run(client -> {
             for (int vshard = 0; vshard < written.size(); vshard++) {
                 check(

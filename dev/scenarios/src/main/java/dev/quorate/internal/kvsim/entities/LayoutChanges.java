@@ -2,7 +2,6 @@ package dev.quorate.internal.kvsim.entities;
 
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
-import dev.quorate.internal.kvsim.EntityScenario;
 import dev.quorate.internal.kvsim.StoreScenario;
 import dev.quorate.internal.metadata.ClusterSettings;
 import dev.quorate.internal.placement.ClusterLoad;
@@ -73,7 +72,7 @@ public final class LayoutChanges {
         program.run(_ -> clients.watch(program));
         change();
         change();
-        EntityScenario.awaitTimers(program);
+        EntityWaits.awaitTimers(program);
         clients.check(program);
     }
 

@@ -9,7 +9,7 @@ import dev.quorate.internal.backups.objects.DirectoryStore;
 import dev.quorate.internal.backups.objects.ObjectStore;
 import dev.quorate.internal.backups.objects.RequestRetries;
 import dev.quorate.internal.backups.objects.TargetAddress;
-import dev.quorate.internal.node.Scheduler;
+import dev.quorate.internal.node.runtime.SystemScheduler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -40,7 +40,7 @@ public record BackupReport(
                     BackupCatalog.at(location)
                             .through(
                                     new RequestRetries(
-                                                    Scheduler.system(),
+                                                    SystemScheduler.INSTANCE,
                                                     ArchiveTiming.DEFAULT.retryLimit())
                                             ::around);
             report.addIncomplete(directory);

@@ -8,7 +8,7 @@ import dev.quorate.internal.backups.archive.ObjectDrafts;
 import dev.quorate.internal.backups.archive.StoredBackup;
 import dev.quorate.internal.backups.objects.DirectoryStore;
 import dev.quorate.internal.backups.objects.ObjectStore;
-import dev.quorate.internal.node.Scheduler;
+import dev.quorate.internal.node.runtime.SystemScheduler;
 import dev.quorate.internal.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -22,7 +22,7 @@ record DirectoryDrafts(Path directory) implements BackupDrafts {
     static BackupDrafts of(BackupCatalog catalog) {
         return catalog.root() instanceof DirectoryStore(Path path)
                 ? new DirectoryDrafts(path)
-                : new ObjectDrafts(catalog, Scheduler.system(), ArchiveTiming.DEFAULT);
+                : new ObjectDrafts(catalog, SystemScheduler.INSTANCE, ArchiveTiming.DEFAULT);
     }
 
     @Override

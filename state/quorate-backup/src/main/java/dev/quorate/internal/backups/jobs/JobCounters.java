@@ -3,7 +3,7 @@ package dev.quorate.internal.backups.jobs;
 import dev.quorate.internal.backups.archive.ArchiveTiming;
 import dev.quorate.internal.backups.export.BackupFailed;
 import dev.quorate.internal.backups.objects.RequestRetries;
-import dev.quorate.internal.node.Scheduler;
+import dev.quorate.internal.node.runtime.SystemScheduler;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,7 +21,7 @@ final class JobCounters {
     private volatile RequestRetries retries = newRetries();
 
     private static RequestRetries newRetries() {
-        return new RequestRetries(Scheduler.system(), ArchiveTiming.DEFAULT.retryLimit());
+        return new RequestRetries(SystemScheduler.INSTANCE, ArchiveTiming.DEFAULT.retryLimit());
     }
 
     /// Another job begins.

@@ -13,7 +13,7 @@ import dev.quorate.internal.backups.export.ReplicaFollower;
 import dev.quorate.internal.backups.olddata.ChangeFiles;
 import dev.quorate.internal.metadata.ArchiveSettings;
 import dev.quorate.internal.node.BackupCut;
-import dev.quorate.internal.node.Scheduler;
+import dev.quorate.internal.node.runtime.SystemScheduler;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.coordination.Subscription;
 import java.io.IOException;
@@ -154,7 +154,7 @@ final class SegmentArchive implements AutoCloseable {
                         "the archive of changes has not begun yet, and will try again: "
                                 + progress().problem());
             }
-            Scheduler.system().sleep(TimeUnit.MILLISECONDS.toNanos(200));
+            SystemScheduler.INSTANCE.sleep(TimeUnit.MILLISECONDS.toNanos(200));
         }
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.internal.backups.objects.DirectoryStore;
 import dev.quorate.internal.backups.objects.Keyring;
 import dev.quorate.internal.node.BackupCut;
-import dev.quorate.internal.node.Scheduler;
+import dev.quorate.internal.node.runtime.SystemScheduler;
 import dev.quorate.node.Quorate;
 import dev.quorate.service.Services;
 import dev.quorate.types.Bytes;
@@ -59,7 +59,7 @@ class BackupCompletionTest {
         BackupRetention retention =
                 new BackupRetention(
                         catalog,
-                        new ObjectDrafts(catalog, Scheduler.system(), ArchiveTiming.DEFAULT));
+                        new ObjectDrafts(catalog, SystemScheduler.INSTANCE, ArchiveTiming.DEFAULT));
         Path second = write("20260106-040000", 49 * hour);
 
         int deleted =
@@ -99,7 +99,9 @@ class BackupCompletionTest {
                             case "state" -> BackupCut.of(node);
                             case "drafts" ->
                                     new ObjectDrafts(
-                                            catalog, Scheduler.system(), ArchiveTiming.DEFAULT);
+                                            catalog,
+                                            SystemScheduler.INSTANCE,
+                                            ArchiveTiming.DEFAULT);
                             case "publish" -> null;
                             default -> throw new UnsupportedOperationException(method.getName());
                         };

@@ -8,7 +8,7 @@ import dev.quorate.internal.backups.export.LogAnchor;
 import dev.quorate.internal.backups.objects.Compression;
 import dev.quorate.internal.backups.objects.DirectoryStore;
 import dev.quorate.internal.backups.objects.Keyring;
-import dev.quorate.internal.node.Scheduler;
+import dev.quorate.internal.node.runtime.SystemScheduler;
 import dev.quorate.internal.types.ClusterVersion;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -39,7 +39,7 @@ class SegmentFolderTest {
     @BeforeEach
     void writeFiveSegments() throws IOException {
         catalog = new BackupCatalog(new DirectoryStore(directory), Keyring.NONE);
-        drafts = new ObjectDrafts(catalog, Scheduler.system(), ArchiveTiming.DEFAULT);
+        drafts = new ObjectDrafts(catalog, SystemScheduler.INSTANCE, ArchiveTiming.DEFAULT);
         segments = catalog.segments();
         segments.offer("id", true);
         for (long micros = 10; micros <= 50; micros += 10) {

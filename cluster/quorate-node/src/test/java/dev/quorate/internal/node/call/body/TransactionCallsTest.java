@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.api.NotYet;
 import dev.quorate.internal.boundary.UserCode;
-import dev.quorate.internal.node.Scheduler;
 import dev.quorate.internal.node.call.ClientNode;
 import dev.quorate.internal.node.call.view.SnapshotPace;
 import dev.quorate.internal.node.call.view.SnapshotQueue;
+import dev.quorate.internal.node.runtime.SystemScheduler;
 import dev.quorate.internal.node.transaction.TransactionJob;
 import dev.quorate.internal.node.transaction.TransactionRunner;
 import dev.quorate.internal.node.transaction.Workspace;
@@ -296,7 +296,7 @@ class TransactionCallsTest {
                 new ClientNode(
                         node.view().self(),
                         runner,
-                        Scheduler.system(),
+                        SystemScheduler.INSTANCE,
                         node::group,
                         Services.of(TILL, PLAIN),
                         ClientNode.Versions.ALL,

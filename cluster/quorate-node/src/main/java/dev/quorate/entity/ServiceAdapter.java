@@ -5,6 +5,7 @@ import dev.quorate.internal.entity.EntityType;
 import dev.quorate.internal.entity.LogTime;
 import dev.quorate.internal.entity.StoredType;
 import dev.quorate.internal.service.DetachedKey;
+import dev.quorate.internal.service.ExactCodec;
 import dev.quorate.message.Read;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.Write;
@@ -47,7 +48,7 @@ public final class ServiceAdapter<C, Q extends @Nullable Object, A extends @Null
 
     /// The format of a message is that of its content.
     private record Wrapped<M, T extends @Nullable Object>(
-            Codec<T> content, Function<T, M> wrap, Function<M, T> unwrap) implements Codec<M> {
+            Codec<T> content, Function<T, M> wrap, Function<M, T> unwrap) implements ExactCodec<M> {
         @Override
         public Bytes encode(M message) {
             return content.encode(unwrap.apply(message));
@@ -55,7 +56,7 @@ public final class ServiceAdapter<C, Q extends @Nullable Object, A extends @Null
 
         @Override
         public Bytes encodeRequest(M message) {
-            return content.encodeRequest(unwrap.apply(message));
+            return ExactCodec.of(content).encodeRequest(unwrap.apply(message));
         }
 
         @Override
@@ -65,13 +66,15 @@ public final class ServiceAdapter<C, Q extends @Nullable Object, A extends @Null
 
         @Override
         public Codec<M> inClusterVersion(int version) {
-            return new Wrapped<M, T>(content.inClusterVersion(version), wrap, unwrap);
+            return new Wrapped<M, T>(
+                    ExactCodec.of(content).inClusterVersion(version), wrap, unwrap);
         }
 
         @Override
         public String difference(M written, M read, boolean allowsUntyped) {
-            return content.difference(
-                    unwrap.apply(written), unwrap.apply(read), /* allowsUntyped= */ true);
+            return ExactCodec.of(content)
+                    .difference(
+                            unwrap.apply(written), unwrap.apply(read), /* allowsUntyped= */ true);
         }
 
         @Override

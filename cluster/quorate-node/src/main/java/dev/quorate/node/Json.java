@@ -2,6 +2,7 @@ package dev.quorate.node;
 
 import dev.quorate.internal.json.JsonFormats;
 import dev.quorate.internal.json.JsonFormats.Use;
+import dev.quorate.internal.service.ExactCodec;
 import dev.quorate.service.Codec;
 import dev.quorate.service.Service;
 import dev.quorate.service.ServiceState;
@@ -88,7 +89,11 @@ public final class Json {
                 new Service.Codecs<>(
                         formats.codec(Use.REQUEST, types[0], "the commands of service " + name),
                         formats.codec(Use.REQUEST, types[1], "the queries of service " + name),
-                        formats.<A>codec(Use.REPLY, types[2], "the answers of service " + name)
+                        ExactCodec.of(
+                                        formats.<A>codec(
+                                                Use.REPLY,
+                                                types[2],
+                                                "the answers of service " + name))
                                 .withAnyText(),
                         formats.codec(Use.STATE, types[3], "the state of service " + name)));
     }

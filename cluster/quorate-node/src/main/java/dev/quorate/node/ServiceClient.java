@@ -11,6 +11,7 @@ import dev.quorate.internal.node.call.ServiceRequests;
 import dev.quorate.internal.node.call.view.OpenSnapshot;
 import dev.quorate.internal.node.memory.BudgetGate;
 import dev.quorate.internal.node.query.BuiltInQueries;
+import dev.quorate.internal.service.ExactCodec;
 import dev.quorate.internal.service.ServiceAnswer;
 import dev.quorate.internal.service.ServiceRequest;
 import dev.quorate.internal.service.SnapshotQuery;
@@ -201,7 +202,10 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
         int version = service.queries().versionOf(query);
         node.rolloutGate().awaitActive(service.name(), version, /* isWrite= */ false, limit);
         Bytes request =
-                new ServiceRequest(service.name(), "", service.queries().encodeRequest(query))
+                new ServiceRequest(
+                                service.name(),
+                                "",
+                                ExactCodec.of(service.queries()).encodeRequest(query))
                         .encode(version);
         return queries.gather(
                 BuiltInQueries.READ_SERVICES, new SnapshotQuery(scope, request).encode());

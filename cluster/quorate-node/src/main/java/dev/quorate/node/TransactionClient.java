@@ -3,6 +3,7 @@ package dev.quorate.node;
 import dev.quorate.internal.node.call.ClientNode;
 import dev.quorate.internal.node.call.body.TransactionCalls;
 import dev.quorate.internal.node.call.view.SnapshotQueue;
+import dev.quorate.internal.service.ExactCodec;
 import dev.quorate.internal.types.Hash64;
 import dev.quorate.internal.types.Unicode;
 import dev.quorate.service.Codec;
@@ -167,7 +168,9 @@ public final class TransactionClient {
             List<String> keys,
             Class<@NonNull R> result,
             Function<Transaction, R> body) {
-        Bytes json = ((Codec<Object>) JSON.get(request.getClass())).encodeRequest(request);
+        Bytes json =
+                ExactCodec.of(((Codec<Object>) JSON.get(request.getClass())))
+                        .encodeRequest(request);
         long digest = Hash64.of(Hash64.of(Bytes.utf8(request.getClass().getSimpleName())), json);
         return calls.runOnce(
                 idempotencyKey, kept, digest, utf8(keys), (Codec<R>) JSON.get(result), body, limit);

@@ -58,7 +58,7 @@ public interface Codec<T extends @Nullable Object> {
     /// The digest by which replicas compare a state. It should leave out fields that are unused, so
     /// that a program which adds one agrees with its predecessor.
     default long digestOfContent(T value) {
-        return digest(encodeUnchecked(value));
+        return digest(encode(value));
     }
 
     /// Identifies the encoding of replies or states. Digests of programs with different values are
@@ -92,50 +92,9 @@ public interface Codec<T extends @Nullable Object> {
         return this;
     }
 
-    /// The same format, which does not decode a number with a fraction as an integer.
-    default Codec<T> withoutTruncation() {
-        return this;
-    }
-
-    /// The same format, which also decodes keys of maps that have half of a surrogate pair. Entries
-    /// before cluster version 6 do not.
-    default Codec<T> withAnyText() {
-        return this;
-    }
-
-    /// Like [#encode], for a command or query that is about to be sent. It also refuses a value
-    /// that would cause too much work.
-    default Bytes encodeRequest(T value) {
-        return encode(value);
-    }
-
-    /// Like [#encode], but also for a value that would be decoded to a different one.
-    default Bytes encodeUnchecked(T value) {
-        return encode(value);
-    }
-
     /// The same format, with the same bytes for a value on every JVM. A service that is adapted to
     /// entities needs that. Override it if the codec writes hash tables in their own order.
     default Codec<T> deterministic() {
         return this;
-    }
-
-    /// The same variant of the format that replicas use in a cluster version. Before version 7,
-    /// JSON leaves out some fields, and changes some keys of maps.
-    default Codec<T> inClusterVersion(int version) {
-        return this;
-    }
-
-    /// Whether every value is known to be decoded as it was encoded, so that none needs a check.
-    default boolean isLossless() {
-        return true;
-    }
-
-    /// Compares a value with its decoded copy.
-    ///
-    /// @param allowsUntyped whether a part that is declared as `Object` may change its class
-    /// @return the first field that differs, and the remedy; empty if none does
-    default String difference(T written, T read, boolean allowsUntyped) {
-        return "";
     }
 }

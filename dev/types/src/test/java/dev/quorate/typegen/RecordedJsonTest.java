@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.internal.json.JsonFormats;
 import dev.quorate.internal.json.JsonFormats.Use;
+import dev.quorate.internal.service.ExactCodec;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import java.io.IOException;
@@ -51,7 +52,7 @@ class RecordedJsonTest {
                             value,
                             _ -> !name.equals("Accessors")));
         }
-        for (Map.Entry<Class<?>, String> text : UnusualTypes.texts()) {
+        for (Map.Entry<Class<?>, String> text : UnusualJson.texts()) {
             List<String> read = new ArrayList<>();
             codecsOf(formats, text.getKey())
                     .forEach((use, codec) ->
@@ -113,7 +114,9 @@ class RecordedJsonTest {
                 codecs.put(use + " strict", codec.strict());
                 codecs.put(use + " plain", codec);
                 codecs.put(use + " legacy", codec.legacy());
-                codecs.put(use + " former", codec.strict().inClusterVersion(OLD_CLUSTER_VERSION));
+                codecs.put(
+                        use + " former",
+                        ExactCodec.of(codec.strict()).inClusterVersion(OLD_CLUSTER_VERSION));
             } catch (IllegalArgumentException _) {
                 // its results are missing
             }

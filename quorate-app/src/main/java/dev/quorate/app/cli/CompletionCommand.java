@@ -1,5 +1,6 @@
 package dev.quorate.app.cli;
 
+import dev.quorate.app.Main;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
@@ -22,7 +23,7 @@ public final class CompletionCommand implements Callable<Integer> {
     public Integer call() {
         // the command line that runs now has this command only
         var out = spec.commandLine().getOut();
-        out.print(AutoComplete.bash("quorate", spec.root().commandLine()));
+        out.print(AutoComplete.bash("quorate", Main.commandLine()));
         out.flush();
         return 0;
     }

@@ -12,7 +12,7 @@ import tools.jackson.databind.JavaType;
 /// How the values of a [JsonCodec] are checked for changes. Thread-safe.
 ///
 /// @param comparison null in the mapping before cluster version 7, which compares nothing
-/// @param isLossless see [Codec#isLossless]
+/// @param isLossless see [ExactCodec#isLossless]
 /// @param loss see [TypeCheck#loss]
 /// @param counterpart the same codec in the other mapping, which is created at its first use
 record Exactness<T extends @Nullable Object>(

@@ -8,6 +8,7 @@ import dev.quorate.internal.mapping.JsonSurrogates;
 import dev.quorate.internal.mapping.RenamedFields;
 import dev.quorate.internal.mapping.ValueComparison;
 import dev.quorate.internal.olddata.PastFeature;
+import dev.quorate.internal.service.ExactCodec;
 import dev.quorate.internal.service.UnknownField;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
@@ -38,7 +39,7 @@ import tools.jackson.databind.util.ClassUtil;
 ///
 /// @param older null if this is the codec for older releases
 /// @param stricter null if this is the strict codec, or that for older releases
-/// @param marks wraps a generator
+/// @param marks wraps a generator; null for no marks
 /// @param values null if they need no check
 
 record JsonCodec<T extends @Nullable Object>(
@@ -47,10 +48,10 @@ record JsonCodec<T extends @Nullable Object>(
         Evolution evolution,
         @Nullable Codec<T> older,
         @Nullable Codec<T> stricter,
-        UnaryOperator<JsonGenerator> marks,
+        @Nullable UnaryOperator<JsonGenerator> marks,
         @Nullable ValueCheck values,
         Exactness<T> exactness)
-        implements Codec<T> {
+        implements ExactCodec<T> {
     /// An attribute of readers that need neither their source nor a table of names of their own.
     static final Object FIXED_NAMES = new Object();
 
@@ -175,8 +176,14 @@ record JsonCodec<T extends @Nullable Object>(
     }
 
     private void write(ObjectWriter with, T value, OutputStream target) {
-        try (JsonGenerator out = marks.apply(with.createGenerator(target))) {
-            with.writeValue(out, value);
+        try {
+            if (marks == null) {
+                with.writeValue(target, value);
+                return;
+            }
+            try (JsonGenerator out = marks.apply(with.createGenerator(target))) {
+                with.writeValue(out, value);
+            }
         } catch (JacksonException failure) {
             throw new IllegalArgumentException(
                     "cannot be written as JSON: " + cause(failure), failure);
@@ -187,21 +194,27 @@ record JsonCodec<T extends @Nullable Object>(
     public T decode(Bytes encoded) {
         byte[] source = encoded.toByteArray();
         ObjectReader own = readerOf(at -> at < source.length ? source[(int) at] : -1);
-        boolean isWhole = own.getAttributes().getAttribute(WHOLE_NUMBERS) != null;
-        try (JsonParser in = parser((factory, context) -> factory.createParser(context, source))) {
-            return own.getAttributes().getAttribute(REPLY_CLASSES) instanceof JsonMapping classes
-                    ? readReply(own, in, classes, source)
-                    : own.readValue(isWhole ? new WholeNumbers(in) : in);
+        try {
+            if (!(own.getAttributes().getAttribute(REPLY_CLASSES) instanceof JsonMapping classes)) {
+                return read(own, source);
+            }
+            RenamedFields unknown = new RenamedFields();
+            T value = read(own.withAttribute(RenamedFields.class, unknown), source);
+            unknown.check(classes, () -> own.forType(Object.class).readValue(source));
+            return value;
         } catch (JacksonException failure) {
             return decodeAfter(failure, () -> encoded);
         }
     }
 
-    private T readReply(ObjectReader own, JsonParser in, JsonMapping classes, byte[] source) {
-        RenamedFields unknown = new RenamedFields();
-        T value = own.withAttribute(RenamedFields.class, unknown).readValue(in);
-        unknown.check(classes, () -> own.forType(Object.class).readValue(source));
-        return value;
+    private T read(ObjectReader own, byte[] source) {
+        boolean isWhole = own.getAttributes().getAttribute(WHOLE_NUMBERS) != null;
+        if (!isWhole && hasFixedNames()) {
+            return own.readValue(source);
+        }
+        try (JsonParser in = parser((factory, context) -> factory.createParser(context, source))) {
+            return own.readValue(isWhole ? new WholeNumbers(in) : in);
+        }
     }
 
     @Override
@@ -316,12 +329,13 @@ record JsonCodec<T extends @Nullable Object>(
 
     @Override
     public Codec<T> withAnyText() {
-        return withReader(ANY_TEXT, exactness.with(Codec::withAnyText));
+        return withReader(ANY_TEXT, exactness.with(other -> ExactCodec.of(other).withAnyText()));
     }
 
     @Override
     public Codec<T> withoutTruncation() {
-        return withReader(WHOLE_NUMBERS, exactness.with(Codec::withoutTruncation));
+        return withReader(
+                WHOLE_NUMBERS, exactness.with(other -> ExactCodec.of(other).withoutTruncation()));
     }
 
     private Codec<T> withReader(Object attribute, Exactness<T> checks) {

@@ -200,7 +200,7 @@ public final class JsonFormats {
                         versions,
                         null,
                         null,
-                        out -> out,
+                        null,
                         states,
                         exactness.with(Codec::legacy));
         Codec<T> stricter =
@@ -254,7 +254,7 @@ public final class JsonFormats {
                         versions,
                         null,
                         null,
-                        out -> out,
+                        null,
                         values,
                         exactness.with(Codec::strict));
         return new JsonCodec<T>(
@@ -266,7 +266,7 @@ public final class JsonFormats {
                 versions,
                 null,
                 stricter,
-                out -> out,
+                null,
                 values,
                 exactness);
     }

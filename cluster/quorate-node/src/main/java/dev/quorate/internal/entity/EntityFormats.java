@@ -3,6 +3,7 @@ package dev.quorate.internal.entity;
 import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.internal.json.JsonFormats;
+import dev.quorate.internal.service.ExactCodec;
 import dev.quorate.message.Message;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
@@ -58,7 +59,7 @@ public final class EntityFormats {
     /// The format of the replies to a class of messages.
     public StoredType reply(Class<?> message, String what, int bytesMax) {
         JavaType[] declared = typeOf(message).findTypeParameters(Message.class);
-        return StoredType.of(what, codec(declared[0], what).withAnyText(), bytesMax);
+        return StoredType.of(what, ExactCodec.of(codec(declared[0], what)).withAnyText(), bytesMax);
     }
 
     /// The format of a value that is only reported, such as the reason of a refusal.

@@ -7,6 +7,7 @@ import dev.quorate.internal.json.JsonFormats;
 import dev.quorate.internal.json.NumberTooLarge;
 import dev.quorate.internal.json.ReadBack;
 import dev.quorate.internal.mapping.JsonMapping;
+import dev.quorate.internal.service.ExactCodec;
 import dev.quorate.internal.types.ClusterVersion;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
@@ -26,7 +27,7 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
 
     /// For values and elements, which another program may have written and this one writes back.
     public StoredType withoutTruncation() {
-        return new StoredType(what, codec.withoutTruncation(), bytesMax);
+        return new StoredType(what, ExactCodec.of(codec).withoutTruncation(), bytesMax);
     }
 
     /// Encodes a value.
@@ -49,7 +50,7 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
     /// anything.
     public Bytes encodeReply(@Nullable Object reply) {
         Bytes encoded = encode(reply);
-        return reply == null || codec.isLossless()
+        return reply == null || ExactCodec.of(codec).isLossless()
                 ? encoded
                 : verified(reply, encoded, /* allowsUntyped= */ true);
     }
@@ -63,7 +64,8 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
     /// The format for handlers that run on every replica, whose results must stay those of the
     /// releases before cluster version 6.
     public StoredType inLog() {
-        return new StoredType(what, codec.inClusterVersion(ClusterVersion.V5), bytesMax);
+        return new StoredType(
+                what, ExactCodec.of(codec).inClusterVersion(ClusterVersion.V5), bytesMax);
     }
 
     /// Like [#encodeVerified], with the limits of a message that is about to be sent.
@@ -71,7 +73,8 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
         try {
             return verified(
                     message,
-                    EntityChecks.require(codec.encodeRequest(message), bytesMax, what),
+                    EntityChecks.require(
+                            ExactCodec.of(codec).encodeRequest(message), bytesMax, what),
                     /* allowsUntyped= */ false);
         } catch (NumberTooLarge tooLarge) {
             throw new EntityException(
@@ -86,10 +89,11 @@ public record StoredType(String what, Codec<@Nullable Object> codec, int bytesMa
     private Bytes verified(@Nullable Object value, Bytes encoded, boolean allowsUntyped) {
         try {
             String difference =
-                    codec.difference(
-                            value,
-                            Objects.requireNonNull(codec.decode(encoded), "it is null"),
-                            allowsUntyped);
+                    ExactCodec.of(codec)
+                            .difference(
+                                    value,
+                                    Objects.requireNonNull(codec.decode(encoded), "it is null"),
+                                    allowsUntyped);
             if (!difference.isEmpty()) {
                 throw new EntityException(
                         EntityException.Kind.UNSTORABLE,

@@ -160,14 +160,8 @@ final class NodeParts {
         copyGuard = start.copyGuard();
         identityWatch = start.identityWatch(port);
         NodeRegistration registration = start.registration(catalog, port);
-        Optional<ReserveUser> reserve =
-                factory.reserveUser().map(user -> DiskWatcher.guarded(user, boundary.code()));
-        NodeCore core =
-                start.core(
-                        begun,
-                        factory,
-                        command -> reserve.isPresent() && reserve.get().mayGrow(command),
-                        command -> versionOf(factory, command));
+        var reserve = factory.reserveUser().map(user -> DiskWatcher.guarded(user, boundary.code()));
+        NodeCore core = newCore(start, begun, factory, reserve.orElse(null));
 
         journalForces = opened.forces();
         var journalLog = LaneLogger.of(JournalWorker.class);
@@ -211,6 +205,18 @@ final class NodeParts {
         registerAppliers();
         reporter = reporter();
         started = true;
+    }
+
+    private NodeCore newCore(
+            NodeStart start,
+            Begun begun,
+            StateMachineFactory factory,
+            @Nullable ReserveUser reserve) {
+        return start.core(
+                begun,
+                factory,
+                reserve == null ? _ -> false : reserve::mayGrow,
+                command -> versionOf(factory, command));
     }
 
     private RequestGateway newGateway() {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityException;
 import dev.quorate.internal.entity.wire.EntityRequest;
+import dev.quorate.internal.service.ExactCodec;
 import dev.quorate.message.Write;
 import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
@@ -186,7 +187,7 @@ class InputLimitsTest {
             })
     void aValueThatFitsIsReadLikeAStoredOne(String field) {
         for (Codec<Input> codec : CODECS) {
-            assertThat(codec.encodeRequest(decode(codec, field)))
+            assertThat(ExactCodec.of(codec).encodeRequest(decode(codec, field)))
                     .isEqualTo(codec.encode(codec.decode(json("{'type':'Mixed'," + field + "}"))));
         }
     }
@@ -201,7 +202,7 @@ class InputLimitsTest {
                             new Quoted(huge),
                             new Keyed(Map.of(huge, ""), Map.of()),
                             new Keyed(Map.of(), Map.of(new Price(huge), "")))) {
-                assertThatThrownBy(() -> codec.strict().encodeRequest(input))
+                assertThatThrownBy(() -> ExactCodec.of(codec.strict()).encodeRequest(input))
                         .isInstanceOf(NumberTooLarge.class);
                 assertThat(codec.strict().decode(codec.encode(input))).isEqualTo(input);
             }

@@ -9,7 +9,7 @@ import dev.quorate.service.Codec;
 public final class DataVersion {
     private static final int STRICT = 1 << 30;
 
-    /// The state is read with [Codec#withAnyText]. Set only together with [#STRICT].
+    /// The state is read with [ExactCodec#withAnyText]. Set only together with [#STRICT].
     private static final int ANY_TEXT = 1 << 28;
 
     /// See [PastFeature#EXACT_JSON]. Set only together with the other flags.
@@ -26,7 +26,7 @@ public final class DataVersion {
 
     /// The variant of a codec for a command with this field.
     public static <C> Codec<C> codec(Codec<C> latest, int field) {
-        Codec<C> commands = latest.inClusterVersion(clusterVersion(field));
+        Codec<C> commands = ExactCodec.of(latest).inClusterVersion(clusterVersion(field));
         if (isStrict(field)) {
             return commands.strict();
         }

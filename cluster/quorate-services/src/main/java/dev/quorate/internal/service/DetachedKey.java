@@ -37,7 +37,7 @@ public final class DetachedKey {
     @SuppressWarnings("unchecked") // the codec is that of the service's states
     private static <S extends @Nullable Object> Codec<DetachedKey> codec(
             Service<?, ?, ?> service, Codec<S> states) {
-        return new Codec<>() {
+        return new ExactCodec<>() {
             @Override
             public Bytes encode(DetachedKey key) {
                 var state = (MovableState<?, ?, ?, S>) key.typed.state();
@@ -53,7 +53,7 @@ public final class DetachedKey {
 
             @Override
             public Codec<DetachedKey> inClusterVersion(int version) {
-                return codec(service, states.inClusterVersion(version));
+                return codec(service, ExactCodec.of(states).inClusterVersion(version));
             }
         };
     }

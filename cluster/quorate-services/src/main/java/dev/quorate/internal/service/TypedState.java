@@ -52,11 +52,11 @@ public record TypedState<
     /// The same instance, with the format of states that a [DataVersion] demands.
     TypedState<C, Q, A, S> in(int version) {
         int clusterVersion = DataVersion.clusterVersion(version);
-        Codec<S> states = codecs.state().inClusterVersion(clusterVersion);
+        Codec<S> states = ExactCodec.of(codecs.state()).inClusterVersion(clusterVersion);
         if (DataVersion.isStrict(version)) {
             states =
                     DataVersion.hasAnyText(version)
-                            ? states.strict().withAnyText()
+                            ? ExactCodec.of(states.strict()).withAnyText()
                             : states.strict();
         }
         return new TypedState<>(
@@ -65,7 +65,7 @@ public record TypedState<
                 new Service.Codecs<>(
                         codecs.command(),
                         codecs.query(),
-                        codecs.answer().inClusterVersion(clusterVersion),
+                        ExactCodec.of(codecs.answer()).inClusterVersion(clusterVersion),
                         states),
                 factory,
                 onShared);
@@ -258,7 +258,7 @@ public record TypedState<
 
     /// The state of a key, or with null the whole state, whether or not it would load back equal.
     Bytes saveUnchecked(@Nullable String key) {
-        return codecs.state().encodeUnchecked(part(key));
+        return ExactCodec.of(codecs.state()).encodeUnchecked(part(key));
     }
 
     /// The [Codec#digestOfContent] of a key, or with null of the whole state.
@@ -375,7 +375,7 @@ public record TypedState<
             return codec.encode(saved);
         } catch (SharedMutableObject shared) {
             onShared.accept(shared);
-            return codec.encodeUnchecked(saved);
+            return ExactCodec.of(codec).encodeUnchecked(saved);
         }
     }
 
@@ -388,7 +388,8 @@ public record TypedState<
             Bytes saved = encode(codec, movable().save(key));
             TypedState<C, Q, A, S> trial = empty();
             trial.replace(key, saved);
-            trial.requireEqual(key, saved, codec.encodeUnchecked(trial.movable().save(key)));
+            trial.requireEqual(
+                    key, saved, ExactCodec.of(codec).encodeUnchecked(trial.movable().save(key)));
             trial.remove(key); // later, an exception of remove would stop the replicas
 
             return saved;

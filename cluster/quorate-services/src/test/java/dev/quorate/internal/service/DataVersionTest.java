@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class DataVersionTest {
     /// Writes the cluster version for which it was chosen.
-    private record Versioned(int version) implements Codec<String> {
+    private record Versioned(int version) implements ExactCodec<String> {
         @Override
         public Bytes encode(String value) {
             return Bytes.utf8(value + version);

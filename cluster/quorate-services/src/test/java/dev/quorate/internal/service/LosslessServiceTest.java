@@ -37,7 +37,7 @@ class LosslessServiceTest {
                             Counters.NUMBER,
                             new WithoutSeven<>(Counters.TABLE, false)));
 
-    private record WithoutSeven<T>(Codec<T> plain, boolean isStrict) implements Codec<T> {
+    private record WithoutSeven<T>(Codec<T> plain, boolean isStrict) implements ExactCodec<T> {
         @Override
         public Bytes encode(T value) {
             return plain.encode(value);
@@ -58,7 +58,7 @@ class LosslessServiceTest {
     }
 
     /// Here a 7 stands for half of a surrogate pair.
-    private record SevenAsAnyText<T>(Codec<T> plain) implements Codec<T> {
+    private record SevenAsAnyText<T>(Codec<T> plain) implements ExactCodec<T> {
         @Override
         public Bytes encode(T value) {
             return plain.encode(value);

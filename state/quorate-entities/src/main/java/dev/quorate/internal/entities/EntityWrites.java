@@ -43,7 +43,7 @@ final class EntityWrites {
     private final TimerNotes notes;
 
     private final OutboxRows outbox;
-    private final PartialReplies replies = new PartialReplies();
+    private final @Nullable PartialReplies replies;
     private boolean limitsOutbox = true;
 
     // the work of the present tick or delivery
@@ -54,6 +54,7 @@ final class EntityWrites {
         this.handlers = handlers;
         this.store = store;
         this.place = place;
+        replies = place == Place.COPY ? new PartialReplies() : null;
         this.notes = notes;
         outbox = new OutboxRows(store);
     }
@@ -148,7 +149,7 @@ final class EntityWrites {
 
     /// Executes a message on an open entity.
     EntityResult execute(Call call, ReadHandle handle) {
-        handle.replies = place == Place.COPY ? replies : null;
+        handle.replies = replies;
         return handlers.execute(call, handle, place);
     }
 

@@ -45,7 +45,7 @@ sealed class ReadHandle implements EntityView<Object> permits WriteHandle {
     @Nullable PartialReplies replies;
 
     /// Within a transaction, an unknown field of each class that was read with one.
-    final Map<Class<?>, String> partial = new HashMap<>(0);
+    Map<Class<?>, String> partial = Map.of();
 
     /// @throws UnknownCommand if a newer program has written the entity (rule K4)
     ReadHandle(
@@ -154,6 +154,7 @@ sealed class ReadHandle implements EntityView<Object> permits WriteHandle {
     final ReadBack.Result read(String collection, Bytes stored) {
         ReadBack.Result read = type.read(collection, stored);
         if (replies != null && read.hasUnknownFields()) {
+            partial = new HashMap<>(partial);
             read.forEachUnknown(partial::putIfAbsent);
         }
         return read;

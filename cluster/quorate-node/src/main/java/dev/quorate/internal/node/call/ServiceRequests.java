@@ -5,6 +5,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.internal.node.ServedCluster;
 import dev.quorate.internal.node.memory.BudgetGate;
 import dev.quorate.internal.service.DataVersion;
+import dev.quorate.internal.service.ExactCodec;
 import dev.quorate.internal.service.ServiceRequest;
 import dev.quorate.internal.session.SessionKey;
 import dev.quorate.internal.types.ClusterFeature;
@@ -56,7 +57,7 @@ public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable
                 new BytesWriter()
                         .text(service.name())
                         .text(key)
-                        .bytes(service.commands().encodeRequest(command))
+                        .bytes(ExactCodec.of(service.commands()).encodeRequest(command))
                         .finish();
         return shared.boundTo(Hash64.of(request));
     }
@@ -92,7 +93,7 @@ public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable
     /// Encodes a command, and checks that it is decoded unchanged. One that cannot be decoded would
     /// stop all replicas.
     public static <C> Bytes verified(Codec<C> codec, C command) {
-        Bytes payload = codec.encodeRequest(command);
+        Bytes payload = ExactCodec.of(codec).encodeRequest(command);
         C read;
         try {
             read = codec.decode(payload);
@@ -100,7 +101,8 @@ public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable
             throw new IllegalArgumentException(
                     "the command cannot be decoded again: " + malformed.getMessage(), malformed);
         }
-        String difference = codec.difference(command, read, /* allowsUntyped= */ true);
+        String difference =
+                ExactCodec.of(codec).difference(command, read, /* allowsUntyped= */ true);
         if (!difference.isEmpty()) {
             throw new IllegalArgumentException(
                     "the command cannot be written as JSON: " + difference);
@@ -121,7 +123,10 @@ public record ServiceRequests<C, Q extends @Nullable Object, A extends @Nullable
             String key, Q query, ReadLevel level, Duration limit) {
         int version = service.queries().versionOf(query);
         Bytes payload =
-                new ServiceRequest(service.name(), key, service.queries().encodeRequest(query))
+                new ServiceRequest(
+                                service.name(),
+                                key,
+                                ExactCodec.of(service.queries()).encodeRequest(query))
                         .encode(version == 1 ? ServiceRequest.UNVERSIONED : version);
         return PositionedRead.of(
                 cluster,

@@ -77,7 +77,7 @@ public final class StoreProcess extends SimScheduler {
         return queries;
     }
 
-    /// The one instance of a class that lives as long as this process.
+    /// The one instance of a class that this process has.
     public <T> T part(Class<T> kind, Function<StoreProcess, T> create) {
         return kind.cast(parts.computeIfAbsent(kind, _ -> create.apply(this)));
     }

@@ -14,6 +14,7 @@ import dev.quorate.internal.node.call.ServiceRequests;
 import dev.quorate.internal.node.memory.ServiceBudget;
 import dev.quorate.internal.read.GroupQuery;
 import dev.quorate.internal.service.DataVersion;
+import dev.quorate.internal.service.ExactCodec;
 import dev.quorate.internal.service.WorkingKey;
 import dev.quorate.internal.types.ClusterFeature;
 import dev.quorate.internal.types.Unicode;
@@ -97,7 +98,10 @@ final class OpenTransaction implements Transaction {
     @Override
     public <C, Q extends @Nullable Object, A extends @Nullable Object> A read(
             Service<C, Q, A> service, String key, Q query) {
-        return use(service, key, copy -> copy.query(service.queries().encodeRequest(query)));
+        return use(
+                service,
+                key,
+                copy -> copy.query(ExactCodec.of(service.queries()).encodeRequest(query)));
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.quorate.internal.node.call.ClientNode;
 import dev.quorate.internal.node.call.EntityCall;
 import dev.quorate.internal.node.query.QueryOptions;
 import dev.quorate.internal.node.transaction.RunDiscarded;
+import dev.quorate.internal.service.ExactCodec;
 import dev.quorate.internal.service.ServiceRequest;
 import dev.quorate.internal.service.SnapshotQuery;
 import dev.quorate.internal.types.Unicode;
@@ -126,7 +127,10 @@ public final class OpenSnapshot implements ClusterSnapshot {
         int version = service.queries().versionOf(query);
         scope.requireActive(service, version, /* isWrite= */ false);
         Bytes request =
-                new ServiceRequest(service.name(), key, service.queries().encodeRequest(query))
+                new ServiceRequest(
+                                service.name(),
+                                key,
+                                ExactCodec.of(service.queries()).encodeRequest(query))
                         .encode(version);
         SlotSet slots =
                 what == SnapshotQuery.Scope.KEY

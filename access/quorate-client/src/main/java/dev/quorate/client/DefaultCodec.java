@@ -19,19 +19,21 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.databind.JacksonModule;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.cfg.DateTimeFeature;
 
 /// The JSON of the nodes. A message is decoded again before it is sent, and refused if that changes
 /// it. Thread-safe.
 ///
-/// @param whyUnreadable by type, the cause and the remedy; empty if the mapper reads it
 /// @param allowsUntyped see [ValueComparison#compare]; services accept that
 record DefaultCodec(
         ObjectMapper mapper,
         JsonMapping classes,
         ValueComparison comparison,
-        Map<Type, String> whyUnreadable,
+        ObjectWriter writer,
+        Map<Type, Reading> readings,
         boolean allowsUntyped)
         implements MessageCodec {
     /// Creates the codec without modules at its first use, because locks need none.
@@ -40,6 +42,9 @@ record DefaultCodec(
 
         private Standard() {}
     }
+
+    /// @param whyUnreadable the cause and the remedy; empty if the reader can be used
+    record Reading(ObjectReader reader, String whyUnreadable) {}
 
     static DefaultCodec of(List<JacksonModule> modules) {
         ObjectMapper mapper =
@@ -59,30 +64,32 @@ record DefaultCodec(
                 mapper,
                 classes,
                 new ValueComparison(classes),
+                mapper.writer().withAttribute(CompositeKeys.MAPPER, mapper),
                 new ConcurrentHashMap<>(),
                 /* allowsUntyped= */ false);
     }
 
     DefaultCodec allowingUntyped() {
         return new DefaultCodec(
-                mapper, classes, comparison, whyUnreadable, /* allowsUntyped= */ true);
+                mapper, classes, comparison, writer, readings, /* allowsUntyped= */ true);
     }
 
     /// @throws IllegalArgumentException if the type needs Jackson 2
-    private String whyUnreadable(Type type) {
-        return whyUnreadable.computeIfAbsent(
+    private Reading readingOf(Type type) {
+        return readings.computeIfAbsent(
                 type,
                 _ -> {
                     MappingRules.requireJackson3(type);
-                    return new ReadableTypes(mapper).whyUnreadable(type);
+                    return new Reading(
+                            mapper.readerFor(mapper.constructType(type))
+                                    .withAttribute(CompositeKeys.MAPPER, mapper),
+                            new ReadableTypes(mapper).whyUnreadable(type));
                 });
     }
 
     private String write(Object message) {
         try {
-            return mapper.writer()
-                    .withAttribute(CompositeKeys.MAPPER, mapper)
-                    .writeValueAsString(message);
+            return writer.writeValueAsString(message);
         } catch (JacksonException failure) {
             throw new IllegalArgumentException(
                     failure.getOriginalMessage() + JsonMapping.placeOf(failure), failure);
@@ -92,8 +99,8 @@ record DefaultCodec(
     /// @param unknown receives the fields that their classes lack
     private @Nullable Object read(String json, Type type, RenamedFields unknown) {
         try {
-            return mapper.readerFor(mapper.constructType(type))
-                    .withAttribute(CompositeKeys.MAPPER, mapper)
+            return readingOf(type)
+                    .reader()
                     .withAttribute(RenamedFields.class, unknown)
                     .readValue(json);
         } catch (JacksonException failure) {
@@ -111,7 +118,7 @@ record DefaultCodec(
                         ? constant.getDeclaringClass()
                         : message.getClass();
         try {
-            String why = whyUnreadable(type);
+            String why = readingOf(type).whyUnreadable();
             String json = write(message);
             if (why.isEmpty()) {
                 // the arguments of a generic class are not known here
@@ -149,7 +156,7 @@ record DefaultCodec(
 
     @Override
     public void requireDecodable(Type type) {
-        String why = whyUnreadable(type);
+        String why = readingOf(type).whyUnreadable();
         if (!why.isEmpty()) {
             throw new IllegalArgumentException(
                     "the reply " + type.getTypeName() + " could not be read: " + why);

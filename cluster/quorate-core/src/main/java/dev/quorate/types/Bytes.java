@@ -65,7 +65,7 @@ public final class Bytes implements Comparable<Bytes> {
     /// A copy of the bytes from `from` inclusive to `to` exclusive.
     public Bytes slice(int from, int to) {
         Objects.checkFromToIndex(from, to, content.length);
-        return wrap(Arrays.copyOfRange(content, from, to));
+        return from == to ? EMPTY : wrap(Arrays.copyOfRange(content, from, to));
     }
 
     /// The eight bytes from `position` on, as a big-endian number.
@@ -108,6 +108,10 @@ public final class Bytes implements Comparable<Bytes> {
     /// Decodes the content as UTF-8; malformed input becomes replacement characters.
     public String toUtf8() {
         return new String(content, StandardCharsets.UTF_8);
+    }
+
+    String toUtf8(int from, int length) {
+        return new String(content, from, length, StandardCharsets.UTF_8);
     }
 
     @Override

@@ -63,7 +63,10 @@ public final class BytesReader {
 
     /// A text in UTF-8 after its length; malformed parts become replacement characters.
     public String text() {
-        return bytes().toUtf8();
+        int length = i32();
+        need(length);
+        position += length;
+        return in.toUtf8(position - length, length);
     }
 
     /// Items after their count.

@@ -43,7 +43,7 @@ public final class EffectCommands {
                         && payload.at(offset) == PREFIX
                         && (payload.at(offset + 1) == EFFECT
                                 || payload.at(offset + 1) == EFFECT_OF_SLOTS)
-                ? payload.asBuffer().getLong(offset + 2)
+                ? payload.longAt(offset + 2)
                 : 0;
     }
 }

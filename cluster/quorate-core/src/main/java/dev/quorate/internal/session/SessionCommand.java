@@ -45,8 +45,8 @@ public record SessionCommand(SessionKey key, Bytes command) {
     }
 
     static Bytes commandOf(Bytes encoded) {
-        ByteBuffer in = encoded.asBuffer().position(COMMAND_OFFSET);
-        return Bytes.read(in, in.remaining() - (isChecked(encoded) ? FirstShare.BYTES : 0));
+        return encoded.slice(
+                COMMAND_OFFSET, encoded.length() - (isChecked(encoded) ? FirstShare.BYTES : 0));
     }
 
     /// The entry of an encoded session write that is checked against all its vShards (rule H1).

@@ -64,8 +64,7 @@ public final class LockRows {
     public static Grant grantOf(Remembered row) {
         BytesReader in = new BytesReader(row.result());
         LockSet locks = LockSet.read(in, !isGrantOnKeys(row.name()));
-        return new Grant(
-                row.name().asBuffer().getLong(2), in.i64(), Attempt.read(in), in.i32(), locks);
+        return new Grant(row.name().longAt(2), in.i64(), Attempt.read(in), in.i32(), locks);
     }
 
     static LockEvent decode(Remembered row) {

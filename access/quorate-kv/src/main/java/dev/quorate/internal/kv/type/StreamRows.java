@@ -68,7 +68,7 @@ final class StreamRows {
 
     /// The group of an element that is a part of one; -1 for other elements.
     static long groupOfPart(Bytes name) {
-        return name.at(0) == PART ? name.asBuffer().getLong(1) : -1;
+        return name.at(0) == PART ? name.longAt(1) : -1;
     }
 
     /// Number of the group in a group's row; -1 for other elements.

@@ -99,7 +99,7 @@ final class KeyState {
 
     /// The id of the collection to which an element's row belongs.
     static String collectionOf(Bytes row) {
-        return idOf(row, row.asBuffer().getLong(NAME_AT));
+        return idOf(row, row.longAt(NAME_AT));
     }
 
     /// The ids of its collections.

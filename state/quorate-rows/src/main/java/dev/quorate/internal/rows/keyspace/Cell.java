@@ -121,7 +121,7 @@ public record Cell(byte kind, Bytes value, long expiryMicros) {
 
     /// Length of a string of either kind.
     public int length() {
-        return isPaged() ? Math.toIntExact(value.asBuffer().getLong(Long.BYTES)) : value.length();
+        return isPaged() ? Math.toIntExact(value.longAt(Long.BYTES)) : value.length();
     }
 
     public boolean isHash() {
@@ -135,17 +135,17 @@ public record Cell(byte kind, Bytes value, long expiryMicros) {
 
     /// Position of the first element of a list.
     public long first() {
-        return value.asBuffer().getLong(COLLECTION_BYTES);
+        return value.longAt(COLLECTION_BYTES);
     }
 
     /// Stamp of a collection.
     public long stamp() {
-        return value.asBuffer().getLong(0);
+        return value.longAt(0);
     }
 
     /// Number of elements of a collection; or of pages of a string, also those without a row.
     public long fields() {
-        return isPaged() ? StringPages.count(length()) : value.asBuffer().getLong(Long.BYTES);
+        return isPaged() ? StringPages.count(length()) : value.longAt(Long.BYTES);
     }
 
     /// The same value with another expiry.
@@ -168,7 +168,7 @@ public record Cell(byte kind, Bytes value, long expiryMicros) {
 
     /// Whether the key of a row has not expired by `micros`.
     public static boolean isLive(Bytes row, long micros) {
-        return row.asBuffer().getLong(1) > micros;
+        return row.longAt(1) > micros;
     }
 
     /// The type of the value in a row.
@@ -203,10 +203,8 @@ public record Cell(byte kind, Bytes value, long expiryMicros) {
                                     || (valueBytes > COLLECTION_BYTES
                                             && valueBytes - COLLECTION_BYTES
                                                     == Integer.BYTES
-                                                            * row.asBuffer()
-                                                                    .getLong(
-                                                                            HEADER_BYTES
-                                                                                    + Long.BYTES));
+                                                            * row.longAt(
+                                                                    HEADER_BYTES + Long.BYTES));
                     case SET, SORTED_SET, PAGED_STRING -> valueBytes == COLLECTION_BYTES;
                     case LIST -> valueBytes == LIST_BYTES;
                     case STREAM -> valueBytes == STREAM_BYTES;

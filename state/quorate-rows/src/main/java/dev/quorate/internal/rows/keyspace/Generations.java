@@ -124,6 +124,6 @@ public final class Generations {
             throw new IllegalStateException(
                     "a head row of " + head.length() + " bytes is not one of this version");
         }
-        return head.asBuffer().getLong(1);
+        return head.longAt(1);
     }
 }

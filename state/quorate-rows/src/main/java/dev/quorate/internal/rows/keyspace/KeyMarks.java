@@ -83,8 +83,7 @@ public final class KeyMarks {
                                                     .list().stream()
                                                             .map(EntityName::decode)
                                                             .toList());
-                            reached[0] =
-                                    continues ? next : row.asBuffer().getLong(Long.BYTES + 1) + 1;
+                            reached[0] = continues ? next : row.longAt(Long.BYTES + 1) + 1;
                             return continues;
                         });
             }

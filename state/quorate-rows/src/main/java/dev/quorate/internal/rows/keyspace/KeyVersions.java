@@ -60,8 +60,8 @@ final class KeyVersions {
                 (row, value) -> {
                     add(
                             new Registration(
-                                    value.asBuffer().getLong(Long.BYTES),
-                                    row.asBuffer().getLong(row.length() - Long.BYTES)));
+                                    value.longAt(Long.BYTES),
+                                    row.longAt(row.length() - Long.BYTES)));
                     return true;
                 });
     }

@@ -123,7 +123,7 @@ public final class Rows {
 
     /// Generation of a row that lies after [#generations].
     static long generationOf(Bytes row) {
-        return row.asBuffer().getLong(Long.BYTES + 1);
+        return row.longAt(Long.BYTES + 1);
     }
 
     /// Generation of these rows.
@@ -324,7 +324,7 @@ public final class Rows {
     }
 
     static long expiryOf(Bytes expiryRow) {
-        return expiryRow.asBuffer().getLong(PREFIX_BYTES);
+        return expiryRow.longAt(PREFIX_BYTES);
     }
 
     /// Key of an expiry row.

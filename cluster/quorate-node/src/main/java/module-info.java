@@ -22,6 +22,7 @@ module dev.quorate.node {
     exports dev.quorate.node.config;
     exports dev.quorate.node.coordination;
     exports dev.quorate.node.directory;
+    exports dev.quorate.node.identity;
     exports dev.quorate.node.recovery;
     exports dev.quorate.query;
     exports dev.quorate.internal.entity to

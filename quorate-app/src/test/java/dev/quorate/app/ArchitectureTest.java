@@ -66,6 +66,10 @@ class ArchitectureTest {
                             "the released test kit runs the parts, which use the Prng and Violation"
                                     + " that its signatures name"),
                     new Cycle(
+                            "kvsim",
+                            "entities",
+                            "the released test kit runs the parts, which use its nested types"),
+                    new Cycle(
                             "metadata",
                             "codec rules",
                             "the released MetadataState applies and encodes the entries of its own"

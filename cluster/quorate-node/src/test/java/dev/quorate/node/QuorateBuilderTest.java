@@ -12,6 +12,7 @@ import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.node.config.ConfigRefused;
 import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.node.directory.StartRefused;
+import dev.quorate.node.identity.SecurityRefused;
 import dev.quorate.service.Services;
 import dev.quorate.types.NodeId;
 import java.io.IOException;

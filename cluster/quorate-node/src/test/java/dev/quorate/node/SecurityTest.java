@@ -22,6 +22,7 @@ import dev.quorate.metadata.MetadataEntry.DenyNode;
 import dev.quorate.node.Founders.Founder;
 import dev.quorate.node.Founders.Plan;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.identity.SecurityRefused;
 import dev.quorate.transport.JoinToken;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.ClusterId;

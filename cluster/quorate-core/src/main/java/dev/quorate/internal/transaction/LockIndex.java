@@ -66,7 +66,8 @@ public final class LockIndex<T> {
             return holders(locks.slots());
         }
         List<T> found = new ArrayList<>();
-        for (long key : locks.keys()) {
+        for (int i = 0; i < locks.keyCount() && !indexed.isEmpty(); i++) {
+            long key = locks.key(i);
             collect(LockSet.beforeKeysOf(LockSet.slotOf(key)), found);
             collect(key, found);
         }

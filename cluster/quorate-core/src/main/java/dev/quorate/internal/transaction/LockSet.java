@@ -86,6 +86,10 @@ public final class LockSet {
         return keys.clone();
     }
 
+    long key(int index) {
+        return keys[index];
+    }
+
     int keyCount() {
         return keys.length;
     }

@@ -4,8 +4,8 @@ import dev.quorate.internal.admin.files.FileErrors;
 import dev.quorate.internal.admin.http.SecurityDocument.Problem;
 import dev.quorate.node.MembershipRefused;
 import dev.quorate.node.RejectedException;
-import dev.quorate.node.SecurityRefused;
 import dev.quorate.node.UnknownException;
+import dev.quorate.node.identity.SecurityRefused;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 

@@ -1,5 +1,6 @@
 package dev.quorate.internal.storage.journal;
 
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
@@ -23,8 +24,7 @@ public final class Segment {
 
     /// File name of a segment; names sort like sequence numbers.
     public static String fileName(long sequence) {
-        String digits = Long.toHexString(sequence);
-        return "0".repeat(16 - digits.length()) + digits + ".segment";
+        return HexFormat.of().toHexDigits(sequence) + ".segment";
     }
 
     SegmentHeader header() {

@@ -1,4 +1,4 @@
-package dev.quorate.node;
+package dev.quorate.node.identity;
 
 /// An operator's request was refused; the message gives the reason as a sentence.
 public final class SecurityRefused extends RuntimeException {

@@ -1,10 +1,6 @@
-/// A simulator for whole clusters: one thread, simulated time, and one seed that decides
-/// everything.
+/// The scenarios of the cluster layer, and the command that runs their seeds.
 ///
-/// Start with [dev.quorate.internal.sim.Simulation]. It runs the production classes of core and
-/// storage.
-///
-/// This is deterministic simulation testing, with fault injection.
+/// Start with [dev.quorate.internal.sim.Scenario].
 @NullMarked
 package dev.quorate.internal.sim;
 

@@ -1,4 +1,4 @@
-/// What all scenarios share: the simulated processes, their engines and ports, and their operators.
+/// What the scenarios of this module share: sockets, volumes, archives and checks of moves.
 @NullMarked
 package dev.quorate.internal.kvsim.cluster;
 

@@ -1,4 +1,4 @@
-/// What all scenarios share: the simulated processes, their engines and ports, and their operators.
+/// The simulated processes of a program, with their engines and ports.
 @NullMarked
 package dev.quorate.internal.kvsim.cluster;
 

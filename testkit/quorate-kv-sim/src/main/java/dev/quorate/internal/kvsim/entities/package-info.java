@@ -1,4 +1,4 @@
-/// Entities: their effects, messages, changes of program and recovery.
+/// Runs a program of entities on simulated nodes, for `EntitySimulation`.
 @NullMarked
 package dev.quorate.internal.kvsim.entities;
 

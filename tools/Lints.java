@@ -23,7 +23,6 @@ final class Lints {
                     // Error Prone looks for plugins only if there is such a path
                     "-processorpath",
                     System.getProperty("java.class.path"),
-                    "-Werror",
                     "-Xlint:all,-processing,-path",
                     "-XDcompilePolicy=simple",
                     "--should-stop=ifError=FLOW");

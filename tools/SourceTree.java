@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.Diagnostic;
+import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
@@ -99,7 +102,13 @@ record SourceTree(Path module, boolean isTest,  List<Path> libraries) {
         try (StandardJavaFileManager files =
                 COMPILER.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
             var objects = files.getJavaFileObjectsFromPaths(units);
-            return units.isEmpty() || COMPILER.getTask(null, files, null, options, null, objects).call();
+            // not -Werror, with which Error Prone skips all files after its first finding
+            DiagnosticCollector<JavaFileObject> found = new DiagnosticCollector<>();
+            boolean isCompiled =
+                    units.isEmpty() || COMPILER.getTask(null, files, found, options, null, objects).call();
+            found.getDiagnostics().forEach(System.err::println);
+            return isCompiled
+                    && found.getDiagnostics().stream().allMatch(one -> one.getKind() == Diagnostic.Kind.NOTE);
         }
     }
 

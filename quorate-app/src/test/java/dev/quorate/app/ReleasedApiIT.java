@@ -236,11 +236,13 @@ class ReleasedApiIT {
 
     private List<String> promised() throws IOException {
         Set<String> packages = new TreeSet<>();
-        for (JavaClass type : new ClassFileImporter().importPackages("dev.quorate")) {
+        for (JavaClass type :
+                new ClassFileImporter()
+                        .withImportOption(location -> !location.contains("/test-classes/"))
+                        .importPackages("dev.quorate")) {
             if (type.getName().contains(".internal.")) {
                 moved.add(type.getName().substring(type.getPackageName().length() + 1));
-            } else if (type.getSource().stream()
-                    .noneMatch(source -> source.getUri().toString().contains("/quorate-app/"))) {
+            } else if (!type.getName().startsWith("dev.quorate.app.")) {
                 packages.add(type.getPackageName());
                 current.add(type.getName());
             }

@@ -164,7 +164,7 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
         CompletableFuture<R> result =
                 end.thenApplyAsync(one -> decoder.apply(valueOf(built, one)), driver.callbacks());
         RetriedCall call = driver.get(core -> core.call(built, deadline.toNanos(), end::complete));
-        var unused =
+        var _ =
                 result.whenComplete((_, failure) -> {
                     if (failure != null && !end.isDone()) { // cancelled, or a timeout of the caller
 

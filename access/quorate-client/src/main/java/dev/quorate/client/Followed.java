@@ -68,8 +68,7 @@ public final class Followed<T> implements AutoCloseable {
         calls.driver()
                 .run(core ->
                         poll.complete(core.follow(command, calls.deadline().toNanos(), events)));
-        var unused =
-                followed.ended.whenComplete((_, _) -> calls.driver().run(_ -> poll.join().close()));
+        var _ = followed.ended.whenComplete((_, _) -> calls.driver().run(_ -> poll.join().close()));
         ClientCalls.await(followed.started, followed::close);
         return followed;
     }

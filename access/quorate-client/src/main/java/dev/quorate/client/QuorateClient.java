@@ -257,7 +257,7 @@ public final class QuorateClient implements Locks, AutoCloseable {
     /// Removes a sequence, if it exists, and frees its part of the quota. A later sequence of that
     /// name begins above its numbers.
     public void dropSequence(String sequence) {
-        var unused =
+        var _ =
                 calls.call(
                         ClientCommand.of(
                                 ClientCommand.Kind.REPEATABLE,

@@ -61,7 +61,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
         try {
             return lock.given.get();
         } catch (InterruptedException interrupt) {
-            var unused = lock.closeAsync();
+            var _ = lock.closeAsync();
             throw interrupt;
         } catch (ExecutionException failure) {
             throw (CallRejectedException)
@@ -78,7 +78,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
             Function<Optional<RemoteLock>, T> mapper) {
         RemoteLock lock = start(calls, holders, spec, /* owner= */ null);
         ClaimFuture<T> result = new ClaimFuture<>();
-        var unusedDelivery =
+        var _ =
                 lock.given
                         .thenApply(mapper)
                         .whenCompleteAsync(
@@ -92,12 +92,12 @@ public final class RemoteLock implements FencedLock, Candidacy {
                                     }
                                 },
                                 calls.driver().callbacks());
-        var unused =
+        var _ =
                 ClaimFuture.unseen(() ->
                         result.whenComplete((value, _) -> {
                             // `completeOnTimeout` gives the future a value of the caller
                             if (!lock.equals(value) && !Optional.of(lock).equals(value)) {
-                                var unusedRelease = lock.closeAsync();
+                                var _ = lock.closeAsync();
                             }
                         }));
         return result;
@@ -242,7 +242,7 @@ public final class RemoteLock implements FencedLock, Candidacy {
         @Override
         public void lost() {
             decided.countDown();
-            var unused = notifyLoss();
+            var _ = notifyLoss();
         }
 
         @Override

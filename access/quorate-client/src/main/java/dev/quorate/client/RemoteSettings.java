@@ -35,7 +35,7 @@ public final class RemoteSettings {
 
     /// Changes a setting; an empty value deletes it.
     public void set(String name, String value) {
-        var unused = change(name, null, value);
+        var _ = change(name, null, value);
     }
 
     /// Changes a setting if it has a certain value, which is empty for none.

@@ -47,7 +47,7 @@ final class RemoteTimedLock implements TimedLock {
         long millis = time.toMillis();
         CompletableFuture<CallEnd> end = new CompletableFuture<>();
         calls.driver().run(_ -> holder.keepFor(millis, end::complete));
-        var unused =
+        var _ =
                 end.completeOnTimeout(
                         new CallEnd.InDoubt(
                                 "no node has confirmed the change of "

@@ -18,7 +18,7 @@ final class NodeAvailability implements ApplicationListener<AvailabilityChangeEv
     /// @param ended that of the node
     NodeAvailability(CompletableFuture<Lifecycle> ended, ApplicationEventPublisher events) {
         this.events = events;
-        var unused = ended.thenAccept(this::ended);
+        var _ = ended.thenAccept(this::ended);
     }
 
     private void ended(Lifecycle last) {

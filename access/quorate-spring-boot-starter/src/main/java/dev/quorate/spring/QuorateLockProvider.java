@@ -47,7 +47,7 @@ public final class QuorateLockProvider implements ExtensibleLockProvider, AutoCl
     /// their locks. Spring calls it before it closes the client or the node.
     @Override
     public void close() {
-        var unused = jobs.stop(Holders.GRACE);
+        var _ = jobs.stop(Holders.GRACE);
     }
 
     /// The thread that runs a job under its lock.

@@ -88,7 +88,7 @@ public class QuorateNodeAutoConfiguration {
         } catch (RuntimeException failure) {
             pending.close();
             // the node may have become ready just now
-            var unused = pending.ready().thenAccept(Quorate::close);
+            var _ = pending.ready().thenAccept(Quorate::close);
             throw failure;
         } finally {
             remove(hook);

@@ -110,7 +110,7 @@ public final class Leadership implements AutoCloseable {
         current = candidacy;
         try {
             CompletableFuture<Void> lost = candidacy.lost();
-            var unused = lost.thenRun(() -> interrupt(candidacy));
+            var _ = lost.thenRun(() -> interrupt(candidacy));
             while (!isClosed() && !lost.isDone() && locks.isOpen()) {
                 if (candidacy.awaitElected(WAIT) && !isClosed() && candidacy.isLeader()) {
                     runTask(candidacy);
@@ -157,7 +157,7 @@ public final class Leadership implements AutoCloseable {
 
     private void pause(long millis) {
         try {
-            var unused = closed.await(millis, TimeUnit.MILLISECONDS);
+            var _ = closed.await(millis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException _) {
             // the caller's loop finds out which
         }

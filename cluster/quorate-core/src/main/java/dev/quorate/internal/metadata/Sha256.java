@@ -11,7 +11,7 @@ public final class Sha256 {
 
     private Sha256() {}
 
-    /// @throws IllegalArgumentException if it does not have the length of a hash
+    /// Throws an [IllegalArgumentException] unless it has the length of a hash.
     public static void require(String what, Bytes hash) {
         if (hash.length() != LENGTH) {
             throw new IllegalArgumentException(

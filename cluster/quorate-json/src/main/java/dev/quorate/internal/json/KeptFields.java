@@ -177,9 +177,9 @@ public final class KeptFields {
     private boolean mayBeCopied(Carrier carrier) {
         Row row = rows.get(carrier.row());
         Carrier former = replaced.get(carrier.type());
-        return row != null && carrier.equals(row.carriers().get(carrier.pointer()))
-                ? carrier.equals(former) && created.contains(carrier.type())
-                : former != null || created.contains(carrier.type());
+        return (row != null && carrier.equals(row.carriers().get(carrier.pointer())))
+                ? (carrier.equals(former) && created.contains(carrier.type()))
+                : (former != null || created.contains(carrier.type()));
     }
 
     /// Why the call's writes may lose a field, or give it to another object; empty if they do not.

@@ -38,7 +38,7 @@ public final class EventFutures<T extends @Nullable Object> {
     public static <T extends @Nullable Object> EventFutures<T> following(
             CompletableFuture<T> event) {
         EventFutures<T> futures = new EventFutures<T>(event);
-        var unused = event.whenComplete((_, _) -> futures.all().forEach(futures::deliver));
+        var _ = event.whenComplete((_, _) -> futures.all().forEach(futures::deliver));
         return futures;
     }
 
@@ -83,7 +83,7 @@ public final class EventFutures<T extends @Nullable Object> {
 
     /// Passes the result of the event to one of [#all], and runs its callbacks.
     public void deliver(CompletableFuture<T> future) {
-        var unused =
+        var _ =
                 event.whenComplete((value, failure) -> {
                     if (failure == null) {
                         future.complete(value);

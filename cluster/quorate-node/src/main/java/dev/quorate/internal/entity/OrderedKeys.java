@@ -65,7 +65,9 @@ public record OrderedKeys(
                                     Bytes::toUtf8),
                     byte[].class, bytes(key -> Bytes.copyOf((byte[]) key), Bytes::toByteArray));
 
-    /// @throws IllegalArgumentException if the type has no such encoding
+    /// The encoding of a type.
+    ///
+    /// @throws IllegalArgumentException if it has none
     public static OrderedKeys of(Class<?> type) {
         return of(type, 0);
     }

@@ -15,7 +15,7 @@ public final class PlanOptions {
     private PlanOptions() {}
 
     /// Promises that jobs read only these tables. Writes to others then do not invalidate the views
-    /// of [#atOneMoment].
+    /// of `Queries.atOneMoment`.
     public static Consumer<QueryOptions> readingOnly(List<String> tables) {
         return changed -> changed.tables = List.copyOf(tables);
     }
@@ -32,7 +32,7 @@ public final class PlanOptions {
         return changed -> changed.precondition = QueryRequest.Named.of(check, request);
     }
 
-    /// Reads a view that the caller holds in one group, which has all of [#vshards].
+    /// Reads a view that the caller holds in one group, which has all vShards of the query.
     public static Consumer<QueryOptions> atView(long view, GroupId group) {
         var moment =
                 new QueryOptions.AtSnapshot(

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/// Time, timers and waiting, for code that routes and retries requests. A node uses [#system]; a
+/// Time, timers and waiting, for code that routes and retries requests. A node uses the system's; a
 /// simulator runs the same code in virtual time.
 public interface Scheduler {
 

@@ -123,7 +123,7 @@ public final class VShards {
     /// Starts to move all vShards to one group; [#moves] has the progress. The cluster spreads
     /// automatically when it gets too large.
     ///
-    /// @param load from [dev.quorate.node.Quorate#load]
+    /// @param load as the nodes report it
     /// @throws IllegalArgumentException if they cannot move now, or must stay where they are
     public void compact(ClusterLoad load) {
         MetadataView view = metadata.current();
@@ -183,8 +183,7 @@ public final class VShards {
         }
     }
 
-    /// The moves of vShards that would even the load of the groups, for a load from
-    /// [dev.quorate.node.Quorate#load].
+    /// The moves of vShards that would even the load of the groups, as the nodes report it.
     public List<Rebalancer.Shift> plan(ClusterLoad load) {
         return Rebalancer.plan(metadata.view(), load, metadata.nowMicros());
     }

@@ -24,7 +24,7 @@ public class Bank implements MovableState<Long, Long, Long, String> {
         this.bonus = bonus;
     }
 
-    /// @param bonus what each payment adds by mistake
+    /// A bank that adds a bonus to each payment by mistake.
     public static Service<Long, Long, Long> service(LongSupplier bonus) {
         return of(() -> new Bank(bonus));
     }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class ComponentValues {
     private ComponentValues() {}
 
-    /// Like [#widen], also for the components of entities: times become milliseconds since the
-    /// epoch, dates days, and constants their names. A local time counts as if it were in UTC.
+    /// Like [Values#widen], also for the components of entities: times become milliseconds since
+    /// the epoch, dates days, and constants their names. A local time counts as if it were in UTC.
     ///
     /// @throws InvalidInput if a time does not fit
     public static Object ofComponent(String subject, Object component) {

@@ -384,7 +384,7 @@ final class NodeConnections {
     private void drop(NodeConnection connection, String code, String cause, boolean isFinal) {
         open.remove(connection.id);
         if (connection.isSearching) {
-            var unused = connection.close();
+            var _ = connection.close();
             search.missed(connection.id);
             waiting.wakeAll();
             return;
@@ -447,11 +447,11 @@ final class NodeConnections {
                 probe(one);
             } else if (isSpare(one)) {
                 open.remove(one.id);
-                var unused = one.close();
+                var _ = one.close();
             }
         }
         if (staysConnected && !isConnected()) {
-            var unused = choose(ClientCommand.of(ClientCommand.Kind.CONTROL, "Q.INFO"), "");
+            var _ = choose(ClientCommand.of(ClientCommand.Kind.CONTROL, "Q.INFO"), "");
         }
         if (timers.nanos() - refreshNanos >= 0) {
             refresh();

@@ -128,7 +128,7 @@ public final class ClientDriver {
                                 ? now.nanos() + pauseNanos
                                 : System.nanoTime() + BACKLOG_PAUSE_NANOS;
                 while (!isStopped && wakeNanos - System.nanoTime() > 0) {
-                    long unused = earlier.awaitNanos(wakeNanos - System.nanoTime());
+                    var _ = earlier.awaitNanos(wakeNanos - System.nanoTime());
                 }
             }
         } catch (InterruptedException _) {

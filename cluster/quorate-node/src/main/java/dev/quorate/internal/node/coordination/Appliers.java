@@ -118,7 +118,7 @@ public final class Appliers {
         return true;
     }
 
-    /// @param kind names the source in messages
+    /// Feeds an applier from a source, which `kind` names in messages.
     public synchronized Subscription start(
             String kind, MetadataApplier applier, long after, Source source) {
         Feed feed = new Feed(kind, applier, new ApplierCursor(after), source);

@@ -72,14 +72,14 @@ public interface GroupZero {
         return "";
     }
 
-    /// See [dev.quorate.node.Cluster#source].
+    /// The id of the cluster whose standby this one is or was; empty if there is none.
     default String source() {
         return closed() instanceof StandbyState standby
                 ? standby.source().cluster()
                 : view().settings().getOrDefault(StandbyState.SOURCE, "");
     }
 
-    /// See [dev.quorate.node.Cluster#isNew].
+    /// Whether the cluster is open, was no standby, and has used neither an archive nor a service.
     default boolean isNew() {
         MetadataView view = view();
         return closed() == null

@@ -28,7 +28,7 @@ public final class DocumentSets {
     /// @param segment changes with the segment's deletions
     private record Key(IndexReader.CacheKey segment, String table, VShardSet vshards) {}
 
-    /// @param written the declarations that the documents were written with
+    /// Documents, and the declarations that they were written with.
     public record Found(FixedBitSet documents, List<Table> written) {}
 
     private final LinkedHashMap<Key, Found> recent =

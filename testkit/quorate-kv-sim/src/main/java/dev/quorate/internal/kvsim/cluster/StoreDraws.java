@@ -40,7 +40,7 @@ public final class StoreDraws {
         return config(random, random.pick(List.of(3, 3, 4)), 3, 16_000);
     }
 
-    /// @param requestBytes the room for requests
+    /// Draws the sizes of a cluster that has this much room for requests.
     public static SimConfig config(Prng random, int nodes, int replicas, long requestBytes) {
         return new SimConfig(
                 nodes,

@@ -92,33 +92,38 @@ record QuorateBuild(String system, Path script) {
         command.addAll(
                 List.of(
                         "-cp",
-                        isCurrent() ? classPath : benchLibraries() + File.pathSeparator + classPath,
+                        isCurrent() ? classPath : benchClassPath(),
                         main.getName()));
         command.addAll(arguments);
         return command;
     }
 
-    /// The class path of the libraries with which its benchmarks run.
-    String benchLibraries() throws IOException {
-        Path libraries =
-                script.toRealPath().resolveSibling("dev/quorate-bench").resolve("target/lib");
+    /// The class path of its own benchmarks, which are compiled for its API.
+    private String benchClassPath() throws IOException {
+        Path libraries = target("quorate-bench").resolve("lib");
         if (!Files.isDirectory(libraries)) {
             throw new CommandFailure(
                     "%s is not built. This builds it: %s bench --help"
                             .formatted(libraries, script));
         }
-        return libraries + File.separator + "*";
+        return libraries.resolveSibling("classes") + File.pathSeparator + libraries + "/*";
     }
 
     /// The directory into which its module `quorate-peers` is built.
     Path peers() throws IOException {
-        Path real = Files.exists(script) ? script.toRealPath() : script.toAbsolutePath();
-        Path target = real.resolveSibling("dev/quorate-peers").resolve("target");
+        Path target = target("quorate-peers");
         if (!Files.isDirectory(target.resolve("lib"))) {
             throw new CommandFailure(
                     "%s is not built. This builds it: %s bench --embedded --help"
                             .formatted(target, script));
         }
         return target;
+    }
+
+    /// In the checkout of 0.4.0, the modules are not below `dev`.
+    private Path target(String module) throws IOException {
+        Path real = Files.exists(script) ? script.toRealPath() : script.toAbsolutePath();
+        Path dev = real.resolveSibling("dev").resolve(module);
+        return (Files.isDirectory(dev) ? dev : real.resolveSibling(module)).resolve("target");
     }
 }

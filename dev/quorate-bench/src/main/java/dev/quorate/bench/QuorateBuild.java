@@ -89,11 +89,7 @@ record QuorateBuild(String system, Path script) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(
-                List.of(
-                        "-cp",
-                        isCurrent() ? classPath : benchClassPath(),
-                        main.getName()));
+        command.addAll(List.of("-cp", isCurrent() ? classPath : benchClassPath(), main.getName()));
         command.addAll(arguments);
         return command;
     }

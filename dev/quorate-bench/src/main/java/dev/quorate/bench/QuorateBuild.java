@@ -116,10 +116,8 @@ record QuorateBuild(String system, Path script) {
         return target;
     }
 
-    /// In the checkout of 0.4.0, the modules are not below `dev`.
     private Path target(String module) throws IOException {
         Path real = Files.exists(script) ? script.toRealPath() : script.toAbsolutePath();
-        Path dev = real.resolveSibling("dev").resolve(module);
-        return (Files.isDirectory(dev) ? dev : real.resolveSibling(module)).resolve("target");
+        return real.resolveSibling("dev").resolve(module).resolve("target");
     }
 }

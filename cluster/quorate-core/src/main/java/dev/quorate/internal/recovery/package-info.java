@@ -1,5 +1,5 @@
-/// Decides how a cluster continues after the majority of a group was lost for ever.
-/// [RecoveryPlanner] is a pure function of what the surviving nodes have.
+/// Plans the recovery of Raft groups that have permanently lost their quorum. [RecoveryPlanner] is
+/// a pure function of what the surviving nodes have.
 @NullMarked
 package dev.quorate.internal.recovery;
 

@@ -162,7 +162,7 @@ public final class JsonFormats {
         if (use == Use.ROW) {
             return rowCodec(mapper, content, type, check, versions, exactness);
         }
-        return serviceCodec(use, type, name, check, versions, exactness);
+        return serviceCodec(use, type, check, versions, exactness);
     }
 
     /// The former mapping does not accept all types. No older node can host the others.
@@ -178,7 +178,6 @@ public final class JsonFormats {
     private <T extends @Nullable Object> Codec<T> serviceCodec(
             Use use,
             JavaType type,
-            String name,
             TypeCheck check,
             JsonCodec.Evolution versions,
             Exactness<T> exactness) {

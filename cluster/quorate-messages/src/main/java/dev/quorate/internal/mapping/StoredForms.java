@@ -131,6 +131,7 @@ final class StoredForms extends SimpleModule {
         }
 
         @Override
+        @SuppressWarnings("EnumOrdinal") // the annotation asks for the position
         public void serialize(Enum<?> constant, JsonGenerator out, SerializationContext context) {
             out.writeNumber(constant.ordinal());
         }

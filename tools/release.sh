@@ -25,7 +25,7 @@ export_sources() {
 }
 
 maven() {
-    mvn -q -B -Dmaven.test.skip -Dmaven.install.skip -Dspotless.check.skip \
+    mvn -q -B -Dmaven.test.skip -Dmaven.install.skip \
         -pl "!dev/checks,!dev/cluster-scenarios,!dev/scenarios,!dev/tutorial,!dev/types,!examples,!dev/quorate-bench,!dev/quorate-peers${also_without:-}" "$@"
 }
 

@@ -56,7 +56,7 @@ pages_in() { # DIRECTORY: its pages, as chapters below its index
 "$mdbook" build "$book" --dest-dir "$site"
 
 # The jars of Javadoc and the site show the same classes: those outside of `internal`.
-mvn -q -B -Dmaven.test.skip -Dspotless.check.skip -pl '!dev/checks,!dev/cluster-scenarios,!dev/scenarios,!dev/tutorial,!dev/types,!examples,!dev/quorate-bench,!dev/quorate-peers' \
+mvn -q -B -Dmaven.test.skip -pl '!dev/checks,!dev/cluster-scenarios,!dev/scenarios,!dev/tutorial,!dev/types,!examples,!dev/quorate-bench,!dev/quorate-peers' \
     compile dependency:build-classpath -DincludeScope=compile -Dmdep.outputFile=target/site.classpath "$@"
 find {cluster,state,access,testkit}/*/src/main/java/dev -name '*.java' ! -path '*/internal/*' >"$book/sources"
 classpath=$(for file in {cluster,state,access,testkit}/*/target/site.classpath; do tr : '\n' <"$file"; echo; echo "$PWD/${file%site.classpath}classes"; done | sort -u | paste -sd: -)

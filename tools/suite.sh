@@ -23,7 +23,7 @@ if [ "$(cat "$home/built" 2>/dev/null)" != "$sources" ] ||
     [ -n "$(find ./{,*/}*/target/{classes,test-classes,lib} -newer "$home/built" -print -quit)" ]; then
     began=$SECONDS
     rm -f "$home/built"
-    mvn -q -B -Pfull -DskipTests -Dspotless.check.skip -Dmaven.compiler.useIncrementalCompilation=$recompiles verify \
+    mvn -q -B -Pfull -DskipTests -Dmaven.compiler.useIncrementalCompilation=$recompiles verify \
         dependency:build-classpath -Dmdep.outputFile=target/test.classpath
     mvn -q -B -Pfull help:effective-pom -Doutput="$home/poms.xml"
     tools/mutants.sh --prepare

@@ -39,6 +39,8 @@ class ChangedCodeTest {
     @TempDir Path directory;
 
     @Test
+    @Tag("full")
+    @Tag("always")
     void onlyHarmlessChangesOfJavaAndLombokStart() throws Exception {
         check("java-changes.txt", /* isKotlin= */ false);
     }

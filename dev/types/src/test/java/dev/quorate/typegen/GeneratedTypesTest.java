@@ -59,6 +59,8 @@ class GeneratedTypesTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("always")
     void valuesOfJavaAndLombokReturnAsTheyWereWritten() throws Exception {
         check(/* isKotlin= */ false, Integer.getInteger("types.count", 50));
     }

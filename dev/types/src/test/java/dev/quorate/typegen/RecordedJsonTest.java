@@ -68,6 +68,8 @@ class RecordedJsonTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("always")
     void generatedJava() throws Exception {
         generate(
                 new JsonFormats(List.of()),
